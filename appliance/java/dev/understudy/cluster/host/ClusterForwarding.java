@@ -104,6 +104,11 @@ record ClusterForwarding(ClusterIdentity self, ClusterWriter writer, CommitProgr
     }
 
     @Override
+    public CompletableFuture<Void> catchUp() {
+        return position.reach(0);
+    }
+
+    @Override
     public void whenAt(long index, Runnable action) {
         progress.whenAt(index, action);
     }

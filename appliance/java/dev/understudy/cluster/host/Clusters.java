@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -86,9 +85,10 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         }
     }
 
-    /** The cluster whose name sorts first. */
-    public Optional<SharedLocks.Decider> lockDecider() {
-        return Optional.ofNullable(hosts.firstEntry()).map(first -> first.getValue().lockDecider());
+    /** The clusters in the order of their names. One that this server has yet to join counts only if there is no other. */
+    public Stream<SharedLocks.Decider> lockDeciders() {
+        List<ClusterHost> joined = hosts.values().stream().filter(host -> host.membership().hasJoined()).toList();
+        return (joined.isEmpty() ? hosts.values() : joined).stream().map(ClusterHost::lockDecider);
     }
 
     /** Whether a database is one of these. */

@@ -2,6 +2,7 @@ package dev.understudy.pair.host;
 
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.json.JsonReader;
+import dev.understudy.pair.forward.Barrier;
 import dev.understudy.pair.forward.Forwarder;
 import dev.understudy.pair.forward.ForwardingCopy;
 import dev.understudy.pair.peering.Participation;
@@ -224,6 +225,11 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
     @Override
     public boolean isCurrent() {
         return status().epoch().number() == term();
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        return Barrier.pass(this);
     }
 
     @Override

@@ -12,7 +12,7 @@ public final class ForwardMessage {
     public static final String ANSWERS = "answers";
     /** A client has withdrawn a transaction. */
     public static final String CANCEL = "cancel";
-    /** The clients of a member that want locks. The leader answers with the holders, and any other server with {@link #NO}. */
+    /** The clients of a member that want locks. The leader answers with a {@link LockDecision}. */
     public static final String LOCKS = "locks";
     /** A holder has changed, so the member is to send {@link #LOCKS}. */
     public static final String HOLDERS = "holders";
@@ -33,15 +33,27 @@ public final class ForwardMessage {
      * @throws JsonException if the message has no such member
      */
     public static long extra(byte[] message, String name) {
+        JsonReader value = find(message, name);
+        if (value == null) {
+            throw new JsonException("the message lacks the member \"" + name + "\"");
+        }
+        return value.readLong();
+    }
+
+    static boolean has(byte[] message, String name) {
+        return find(message, name) != null;
+    }
+
+    private static JsonReader find(byte[] message, String name) {
         JsonReader reader = new JsonReader(message);
         reader.beginObject();
         while (reader.nextMember()) {
             if (reader.name().equals(name)) {
-                return reader.readLong();
+                return reader;
             }
             reader.skipValue();
         }
-        throw new JsonException("the message lacks the member \"" + name + "\"");
+        return null;
     }
 
     /** The text of the next value. */

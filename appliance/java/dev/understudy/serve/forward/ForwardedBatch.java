@@ -16,6 +16,8 @@ record ForwardedBatch(String from, String origin, long term, JsonReader transact
      * a name. Its number is the same for all transactions of a connection, so that they share their turns.
      */
     static final String ORIGIN_MARK = "=";
+    /** Travels in the same way, if the client holds locks. It says that the member reports them in every database, which release 1.0.0 does not. */
+    static final String REPORTS_MARK = "+";
     /** The second member of a message. Release 1.0.0 answers {@link #REPEAT} only if it is there. */
     static final String REPEATS = "repeats";
     /** In place of an answer: the transaction had no effect, and its member is to send it again with the locks that the client holds now. */

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 public final class IncomingTransactions {
     public static final long NO_TERM = 0;
 
-    /** A member whose locks another cluster decides never reports them here. Its asserts fail after so many repeats, which take a few seconds. */
+    /** A member of release 1.0.0 with another first database never reports here. Its asserts fail after so many repeats, which take a few seconds. */
     private static final int UNREPORTED_LIMIT_REPEATS = 300;
 
     private final Endpoint self;
@@ -134,6 +134,9 @@ public final class IncomingTransactions {
             String key = identity.principal().lockKey(lock);
             Long number = identity.locks().get(key);
             SharedLocks.Verdict verdict = number == null ? SharedLocks.Verdict.LOST : leadership.judge(name, number, key);
+            if (verdict == SharedLocks.Verdict.UNREPORTED_IN_LATER_DATABASE) {
+                verdict = identity.locks().containsKey(ForwardedBatch.REPORTS_MARK) ? SharedLocks.Verdict.UNREPORTED : SharedLocks.Verdict.HOLDS;
+            }
             boolean isUnreported = verdict == SharedLocks.Verdict.UNREPORTED;
             origin.unreported = isUnreported ? Math.min(origin.unreported + 1, UNREPORTED_LIMIT_REPEATS) : 0;
             mustRepeat = hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS;

@@ -236,7 +236,11 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
             message.value(principal.name());
         }
         message.beginObject();
-        transaction.client().heldLocks().forEach((lock, number) -> message.name(lock).value(number.longValue()));
+        Map<String, Long> locks = transaction.client().heldLocks(transaction.database());
+        locks.forEach((lock, number) -> message.name(lock).value(number.longValue()));
+        if (!locks.isEmpty()) {
+            message.name(ForwardedBatch.REPORTS_MARK).value(1);
+        }
         message.name(ForwardedBatch.ORIGIN_MARK + transaction.origin()).value(System.identityHashCode(transaction.client().lane()));
         message.endObject().raw(transaction.request().text()).endArray();
     }

@@ -6,10 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * The locks of the server (RFC 7047 section 4.1.8 to 4.1.10): one name space for all databases. Of those who want a lock the first in line
+ * The lines for locks (RFC 7047 section 4.1.8 to 4.1.10). Of those who want a lock the first in line
  * holds it, unless the leader of a cluster decides that for all its members. Any thread may call; clients are told under the table's
  * own lock, so that each hears of its locks in order, and must not call back.
  */
@@ -73,6 +74,8 @@ public final class LockTable {
     }
 
     private final Map<String, List<Waiter>> locks = new HashMap<>();
+    private final AtomicLong numbers;
+    /** The number of the last request. */
     private long requests;
     /** Whether nobody holds a lock. */
     private boolean suspended;
@@ -83,19 +86,37 @@ public final class LockTable {
     /** The locks that a holder has released since {@link #noteReleases}; null while that is not recorded. */
     private Set<String> released;
 
+    public LockTable() {
+        this(new AtomicLong());
+    }
+
+    private LockTable(AtomicLong numbers) {
+        this.numbers = numbers;
+    }
+
+    /** An empty table, whose requests have other numbers than those here. */
+    public LockTable another() {
+        return new LockTable(numbers);
+    }
+
     /** Has somebody told after each request, under the table's own lock. */
     public synchronized void tellOfRequests(Runnable next) {
         listener = next;
     }
 
-    private void requested() {
-        requests++;
+    private long request() {
+        requests = numbers.incrementAndGet();
         listener.run();
+        return requests;
     }
 
     /** Once the condition holds, another server may decide, as after {@link #setDecidedElsewhere}. A steal still succeeds. */
     public synchronized void expireWhen(BooleanSupplier condition) {
         isExpired = condition;
+    }
+
+    public synchronized boolean isDecidedHere() {
+        return isFirstComeFirstServed();
     }
 
     private boolean isFirstComeFirstServed() {
@@ -142,9 +163,14 @@ public final class LockTable {
      * @param steal whether it is to be the first in line
      * @return whether the client holds the lock now
      */
-    public synchronized boolean lock(Client client, String lock, boolean steal) {
+    public boolean lock(Client client, String lock, boolean steal) {
+        return lock(client, lock, steal, steal);
+    }
+
+    /** @param leavesIfRobbed see {@link Claim#stole} */
+    public synchronized boolean lock(Client client, String lock, boolean steal, boolean leavesIfRobbed) {
         List<Waiter> line = locks.computeIfAbsent(lock, name -> new ArrayList<>(1));
-        Waiter waiter = new Waiter(requests + 1, client, steal);
+        Waiter waiter = new Waiter(request(), client, leavesIfRobbed);
         if (steal) {
             rob(lock, line);
             line.addFirst(waiter);
@@ -154,7 +180,6 @@ public final class LockTable {
             line.add(waiter);
             waiter.holds = line.size() == 1 && isFirstComeFirstServed();
         }
-        requested();
         return waiter.holds;
     }
 
@@ -164,6 +189,7 @@ public final class LockTable {
             if (victim.stole) {
                 line.remove(victim);
             }
+            victim.isNews = false;
             victim.set(lock, false);
         }
     }
@@ -185,7 +211,7 @@ public final class LockTable {
             line.getFirst().holds = true;
             line.getFirst().client.locked(lock);
         }
-        requested();
+        request();
     }
 
     /** Whether a client is in line for a lock, be it the first or not. */
@@ -223,6 +249,12 @@ public final class LockTable {
         return released != null && !released.contains(lock) && !isHeld(lock);
     }
 
+    /** Whether a client holds a lock and the server that decides knows that; or is not in line for it. */
+    public synchronized boolean isDecided(Client client, String lock) {
+        Waiter waiter = find(client, lock);
+        return waiter == null || waiter.holds && !waiter.isNews;
+    }
+
     /** Who is in line, for the server that decides. */
     public synchronized Lines lines() {
         List<Claim> claims = new ArrayList<>();
@@ -234,36 +266,34 @@ public final class LockTable {
     /**
      * The other server has decided; those who lose or get a lock are told.
      *
-     * @param version what it knew of the lines; when it is not the latest, nothing happens
+     * @param version what it knew of the lines; later requests are not affected, and a later steal overrides the decision
      * @param holders the numbers of those who hold their locks
      * @param gone the numbers of those who are not in line any more
-     * @return whether the decision was applied
      */
-    public synchronized boolean decided(long version, Set<Long> holders, Set<Long> gone) {
-        boolean isCurrent = version == requests && decidedElsewhere;
-        if (isCurrent) {
-            locks.forEach((lock, line) -> line.forEach(waiter -> {
+    public synchronized void decided(long version, Set<Long> holders, Set<Long> gone) {
+        locks.forEach((lock, line) -> {
+            boolean isStolenSince = line.stream().anyMatch(waiter -> waiter.number > version && waiter.holds);
+            line.stream().filter(waiter -> waiter.number <= version).forEach(waiter -> {
                 waiter.isNews = false;
-                waiter.set(lock, !suspended && holders.contains(waiter.number));
-            }));
-            locks.values().removeIf(line -> line.removeIf(waiter -> gone.contains(waiter.number)) && line.isEmpty());
-        }
-        return isCurrent;
+                waiter.set(lock, !suspended && !isStolenSince && holders.contains(waiter.number));
+            });
+        });
+        locks.values().removeIf(line -> line.removeIf(waiter -> gone.contains(waiter.number)) && line.isEmpty());
     }
 
-    /** Nobody knows who holds a lock now, so nobody here does. */
+    /** Nobody knows who holds a lock now, so nobody here does. A steal that has yet to be decided stays. */
     public synchronized void lose() {
-        locks.forEach((lock, line) -> line.forEach(waiter -> waiter.set(lock, false)));
+        locks.forEach((lock, line) -> line.stream().filter(waiter -> !waiter.isNews).forEach(waiter -> waiter.set(lock, false)));
     }
 
     /** Puts a client of another server in line. If it holds the lock already, it keeps that if nothing is decided yet and nobody else does. */
     public synchronized void enter(Client client, Claim claim) {
         if (claim.state == ClaimState.STEALS) {
-            lock(client, claim.lock, true);
+            lock(client, claim.lock, true, claim.stole);
             return;
         }
         List<Waiter> line = locks.computeIfAbsent(claim.lock, name -> new ArrayList<>(1));
-        Waiter waiter = new Waiter(requests + 1, client, claim.stole);
+        Waiter waiter = new Waiter(request(), client, claim.stole);
         if (claim.state == ClaimState.HOLDS && decidedElsewhere && line.stream().noneMatch(other -> other.holds)) {
             line.addFirst(waiter);
             waiter.holds = true;
@@ -271,6 +301,5 @@ public final class LockTable {
             line.add(waiter);
             waiter.holds = line.size() == 1 && isFirstComeFirstServed();
         }
-        requested();
     }
 }

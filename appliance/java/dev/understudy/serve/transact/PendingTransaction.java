@@ -24,8 +24,8 @@ public final class PendingTransaction {
         /** The rights of the transaction that the client is submitting. */
         Principal principal();
 
-        /** The locks that it holds, by {@link Principal#lockKey}, with the numbers of its requests for them. */
-        default Map<String, Long> heldLocks() {
+        /** The locks that it holds, by {@link Principal#lockKey}, with the numbers of its requests for them in a database. */
+        default Map<String, Long> heldLocks(ServedDatabase database) {
             return Map.of();
         }
 

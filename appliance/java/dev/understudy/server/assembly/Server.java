@@ -46,7 +46,6 @@ import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.Execution;
-import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
@@ -73,6 +72,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** An OVSDB server: databases, remotes, and the sessions that the remotes bring, in one process. */
 public final class Server implements Administration, Sessions.Converter, DatabaseOwner, AutoCloseable {
@@ -86,7 +86,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final IoLoops loops;
     private final Databases databases = new Databases();
     private final Sessions sessions;
-    private final LockTable locks = new LockTable();
+    private final SharedLocks locks;
     private final TlsConfiguration tls;
     private final Remotes remotes;
     private final Relays relays;
@@ -126,8 +126,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
         threads.budget().setCacheDropper(() -> databases.all().forEach(database -> database.monitors().dropCaches()));
         threads.timer().scheduleWithFixedDelay(this::releaseIdle, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
         this.tls = new TlsConfiguration(options.tls(), new Tls(loops.background()), databases);
-        SharedLocks sharedLocks = new SharedLocks(locks, threads.timer(), this::lockDecider);
-        this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health, sharedLocks);
+        this.locks = new SharedLocks(threads.timer(), this::lockDeciders);
+        this.participations = new Participations(id.toString(), options, threads, hosts, this::syncStates, this::health, locks);
         this.sessions = new Sessions(new Sessions.Means(id, databases, locks, threads.clientWork(), participations.peers(), this,
                 () -> profile(Probe.ALL), new Authentication(options.tls())));
         threads.timer().scheduleWithFixedDelay(sessions::sampleLoad, IDLE_LOOK_SECONDS, IDLE_LOOK_SECONDS, TimeUnit.SECONDS);
@@ -144,7 +144,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         Credentials secret = options.clusterSecret() == null ? null : SecretKeys.of(options.clusterSecret()::secrets, "members");
         this.clusters = new Clusters(new ClusterResources(fileLocks, options.runDirectory(), means, tls::forMembers, secret,
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
-                memberNetwork, memberDisk, this::profile), this, sharedLocks);
+                memberNetwork, memberDisk, this::profile), this, locks);
         ServerReadiness plan = new ServerReadiness(options, participations,
                 new PairProbes(participations, hosts, options.failover(), tls.tls(), ClientMover::profile), clusters, tls.tls(), remotes, sessions, databases);
         this.readiness = new ReadinessWatch(plan);
@@ -161,8 +161,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
         }
     }
 
-    private SharedLocks.Decider lockDecider() {
-        return clusters.lockDecider().or(participations::lockDecider).orElse(null);
+    private List<SharedLocks.Decider> lockDeciders() {
+        return Stream.concat(clusters.lockDeciders(), participations.lockDeciders()).toList();
     }
 
     private Profile profile(String database) {

@@ -71,7 +71,7 @@ final class Session implements ConnectionHandler, Watcher {
         this.connection = connection;
         this.remote = remote;
         this.principal = principal;
-        this.locks = new SessionLocks(connection, principal, all.means().locks(), all.lockQuotas());
+        this.locks = new SessionLocks(this, connection, all.means().locks(), all.lockQuotas());
         this.output = new SessionOutput(this, connection, all.means().encoders());
         this.monitors = new SessionMonitors(this, output, connection, all);
         this.transactions = new SessionTransactions(this, order, output, connection, locks, monitors);
@@ -307,8 +307,8 @@ final class Session implements ConnectionHandler, Watcher {
                 isBackup = principal.may(Right.FOLLOW) && all.means().peers().admitsBackup(connection);
                 reply(request, writer -> writer.value(all.means().serverId().toString()));
             }
-            case "lock" -> lock(request, false);
-            case "steal" -> lock(request, true);
+            case "lock" -> locks.lock(request, false);
+            case "steal" -> locks.lock(request, true);
             case "unlock" -> unlock(request);
             case "set_db_change_aware" -> setDatabaseChangeAware(request);
             case "convert" -> new SchemaConversion(all, this, connection).run(request);
@@ -412,9 +412,21 @@ final class Session implements ConnectionHandler, Watcher {
         transactions.leaveIfDone();
     }
 
-    private void lock(JsonRpcMessage request, boolean steal) {
-        boolean locked = locks.lock(request, steal);
-        reply(request, writer -> writer.beginObject().name("locked").value(locked).endObject());
+    /** Runs an action in the order of replies, after sending the updates of all monitors. */
+    void afterUpdates(Runnable action) {
+        order.add(() -> {
+            monitors.flushAll();
+            action.run();
+        });
+    }
+
+    /** Sends a notification with one string as its parameter. */
+    void sendNotification(String method, String parameter) {
+        output.send(out -> {
+            JsonRpcWriter.beginNotification(out, method);
+            out.beginArray().value(parameter).endArray();
+            JsonRpcWriter.endNotification(out);
+        });
     }
 
     private void unlock(JsonRpcMessage request) {

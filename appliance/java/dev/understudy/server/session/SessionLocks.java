@@ -3,14 +3,14 @@ package dev.understudy.server.session;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.Identifier;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
-import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.serve.access.Principal;
-import dev.understudy.serve.transact.LockTable;
+import dev.understudy.serve.forward.LockClaim;
+import dev.understudy.serve.forward.SharedLocks;
+import dev.understudy.serve.transact.ServedDatabase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,76 +22,109 @@ final class SessionLocks {
     /** What a claim takes here, in the lock table, and in the reports to a cluster's leader; and how often its name is there. */
     private static final int CLAIM_BYTES = 1 << 10;
     private static final int NAME_COPIES = 4;
+    /** How long a reply waits for a grant that other servers delay. Then it reports that the lock is not held, and a notification follows. */
+    private static final int LOCK_REPLY_LIMIT_MS = 2_000;
+    /** The same for a steal, whose client expects success. It outlasts the wait for a former holder's silent server. */
+    private static final int STEAL_REPLY_LIMIT_MS = 8_000;
 
+    private final Session session;
     private final Connection connection;
     private final Principal principal;
-    private final LockTable table;
+    private final SharedLocks shared;
     private final LockQuotas quotas;
     /** Those that the client asked for and has not given back, whether it holds them or not. Changed on the session's loop only. */
-    private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
+    private final Map<String, LockClaim> claims = new ConcurrentSkipListMap<>();
 
-    /**
-     * One request for a lock, until it is given back. What it is told comes from any thread and is passed on later, on the session's loop: so the client
-     * hears of it after the reply to its request, and nothing of a claim that it has given up.
-     */
-    private final class Claim implements LockTable.Client {
+    /** Tells the client what becomes of one request, first by its reply and then by notifications. */
+    private final class Notices implements LockClaim.Client {
         private final String lock;
-        /** The lock's name in the table. */
-        private final String key;
+        /** The request, while its reply and the client's next requests wait for the grant; else null. */
+        private JsonRpcMessage unanswered;
 
-        Claim(String lock) {
+        Notices(String lock) {
             this.lock = lock;
-            this.key = principal.lockKey(lock);
         }
 
         @Override
-        public void locked(String name) {
-            tell("locked");
+        public void execute(Runnable action) {
+            connection.execute(action);
         }
 
         @Override
-        public void stolen(String name) {
-            tell("stolen");
+        public void afterUpdates(Runnable action) {
+            session.afterUpdates(action);
         }
 
-        private void tell(String method) {
-            connection.execute(() -> {
-                if (claims.get(lock) == this) {
-                    JsonWriter writer = new JsonWriter(64);
-                    JsonRpcWriter.beginNotification(writer, method);
-                    writer.beginArray().value(lock).endArray();
-                    JsonRpcWriter.endNotification(writer);
-                    connection.sendCopy(writer);
-                }
-            });
+        @Override
+        public void locked() {
+            if (unanswered == null) {
+                session.sendNotification("locked", lock);
+            } else {
+                answer(true);
+            }
+        }
+
+        @Override
+        public void stolen() {
+            session.sendNotification("stolen", lock);
+        }
+
+        @Override
+        public void overtaken() {
+            answer(false);
+        }
+
+        void await(JsonRpcMessage request, int limitMs) {
+            unanswered = request;
+            session.pause();
+            connection.executeIn(limitMs, () -> answer(false));
+        }
+
+        private void answer(boolean isLocked) {
+            if (unanswered != null) {
+                reply(unanswered, isLocked);
+                unanswered = null;
+                // Later, because the next request may release the claim that is calling.
+                connection.execute(session::resume);
+            }
         }
     }
 
-    SessionLocks(Connection connection, Principal principal, LockTable table, LockQuotas quotas) {
+    SessionLocks(Session session, Connection connection, SharedLocks shared, LockQuotas quotas) {
+        this.session = session;
         this.connection = connection;
-        this.principal = principal;
-        this.table = table;
+        this.principal = session.principal();
+        this.shared = shared;
         this.quotas = quotas;
     }
 
-    /** Does "lock" or "steal"; returns whether the client holds the lock now. */
-    boolean lock(JsonRpcMessage request, boolean steal) {
+    /** Does "lock" or "steal", and replies. */
+    void lock(JsonRpcMessage request, boolean steal) {
         String name = name(request);
         if (claims.containsKey(name)) {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(),
                     "must issue \"unlock\" before new \"" + request.method() + "\"");
         }
         quotas.take(principal, name);
-        Claim claim = new Claim(name);
+        Notices notices = new Notices(name);
+        LockClaim claim = new LockClaim(shared, notices, principal.lockKey(name), steal);
         claims.put(name, claim);
         connection.account().add(Use.LOCKS, heldBytes(name));
-        return table.lock(claim, claim.key, steal);
+        if (claim.isImminent()) {
+            notices.await(request, steal ? STEAL_REPLY_LIMIT_MS : LOCK_REPLY_LIMIT_MS);
+        } else {
+            reply(request, claim.isGranted());
+        }
+    }
+
+    private void reply(JsonRpcMessage request, boolean isLocked) {
+        session.reply(request, writer -> writer.beginObject().name("locked").value(isLocked).endObject());
     }
 
     /** Does "unlock". */
     void unlock(JsonRpcMessage request) {
         String name = name(request);
-        Claim claim = claims.remove(name);
+        LockClaim claim = claims.remove(name);
         if (claim == null) {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(), "unlock: \"unlock\" without \"lock\" or \"steal\"");
         }
@@ -99,8 +132,8 @@ final class SessionLocks {
         connection.account().add(Use.LOCKS, -heldBytes(name));
     }
 
-    private void release(Claim claim) {
-        table.unlock(claim, claim.key);
+    private void release(LockClaim claim) {
+        claim.release();
         quotas.release(principal);
     }
 
@@ -120,17 +153,17 @@ final class SessionLocks {
 
     /** Any thread may call. */
     boolean holds(String lock) {
-        Claim claim = claims.get(lock);
-        return claim != null && table.isHeldBy(claim, claim.key);
+        LockClaim claim = claims.get(lock);
+        return claim != null && claim.holds();
     }
 
-    /** The keys of the locks that the client holds, with the numbers of its requests for them. Any thread may call. */
-    Map<String, Long> held() {
+    /** The keys of the locks that the client holds, with the numbers of its requests for them in a database. Any thread may call. */
+    Map<String, Long> held(ServedDatabase database) {
         Map<String, Long> held = new HashMap<>();
-        claims.values().forEach(claim -> {
-            long number = table.numberOfHolder(claim, claim.key);
+        claims.forEach((lock, claim) -> {
+            long number = claim.numberIn(database.name());
             if (number != 0) {
-                held.put(claim.key, number);
+                held.put(principal.lockKey(lock), number);
             }
         });
         return held;
@@ -141,7 +174,7 @@ final class SessionLocks {
         List<String> held = new ArrayList<>();
         List<String> waiting = new ArrayList<>();
         List<String> lost = new ArrayList<>();
-        claims.forEach((lock, claim) -> (table.isHeldBy(claim, claim.key) ? held : table.isInLine(claim, claim.key) ? waiting : lost).add(lock));
+        claims.forEach((lock, claim) -> (claim.holds() ? held : claim.isInLine() ? waiting : lost).add(lock));
         return new LockState(held, waiting, lost);
     }
 

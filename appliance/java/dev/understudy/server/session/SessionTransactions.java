@@ -242,8 +242,8 @@ final class SessionTransactions implements PendingTransaction.Client {
     }
 
     @Override
-    public Map<String, Long> heldLocks() {
-        return locks.held();
+    public Map<String, Long> heldLocks(ServedDatabase database) {
+        return locks.held(database);
     }
 
     @Override

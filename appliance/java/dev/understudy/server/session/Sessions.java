@@ -8,11 +8,11 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.serve.access.Authentication;
 import dev.understudy.serve.access.Principal;
+import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.readiness.Demand;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.FairExecutor;
-import dev.understudy.serve.transact.LockTable;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.util.Collection;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class Sessions {
      * @param encoders where work is done whose length grows with a database
      * @param peers who speaks with other Understudy servers
      */
-    public record Means(UuidAtom serverId, Databases databases, LockTable locks, FairExecutor encoders, Peers peers, Converter converter,
+    public record Means(UuidAtom serverId, Databases databases, SharedLocks locks, FairExecutor encoders, Peers peers, Converter converter,
             Supplier<Profile> profile, Authentication authentication) {}
 
     /** Brings databases under other schemas. */

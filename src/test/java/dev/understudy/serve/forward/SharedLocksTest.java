@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader's locks, with a clock that the test sets. */
 class SharedLocksTest implements SharedLocks.Decider {
-    private final LockTable table = new LockTable();
+    private final SharedLocks locks = new SharedLocks(noTimer(), () -> List.of(this));
+    private final LockTable table = locks.firstTable();
     private final Recorder holder = new Recorder(new ArrayList<>());
     private final Recorder waiter = new Recorder(new ArrayList<>());
     private long nowMs;
@@ -42,7 +43,7 @@ class SharedLocksTest implements SharedLocks.Decider {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLeaderThatHasPausedGrantsNothingUntilItCouldHearOfASuccessor(boolean stillLeads) {
-        SharedLocks locks = unlockAfterAPause(true);
+        unlockAfterAPause(true);
         assertEquals(List.of(), waiter.heard);
         leads = stillLeads;
         nowMs += 1_000;
@@ -59,35 +60,33 @@ class SharedLocksTest implements SharedLocks.Decider {
     /** The writer judges a forwarded assert without waiting for the thread that takes the report. */
     @Test
     void aFormerHolderIsRefusedWhileItsMemberReportsForTheFirstTime() {
-        SharedLocks locks = lead();
+        locks.look();
         locks.look();
         assertTrue(table.lock(holder, "L", false));
         List<SharedLocks.Verdict> meanwhile = new ArrayList<>();
         table.tellOfRequests(() -> meanwhile.add(locks.judge(this, "start", 7, "L")));
-        report(locks, "['b','start',1,[7,'L','HOLDS',false]]");
+        report("['b','start',1,[7,'L','HOLDS',false]]");
         assertEquals(List.of(SharedLocks.Verdict.UNREPORTED), meanwhile);
         assertEquals(SharedLocks.Verdict.LOST, locks.judge(this, "start", 7, "L"));
     }
 
-    private SharedLocks lead() {
-        ScheduledExecutorService noTimer = Executors.newSingleThreadScheduledExecutor();
-        noTimer.shutdown();
-        SharedLocks locks = new SharedLocks(table, noTimer, () -> this);
-        locks.look();
-        return locks;
+    private static ScheduledExecutorService noTimer() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        timer.shutdown();
+        return timer;
     }
 
-    private void report(SharedLocks locks, String array) {
+    private void report(String array) {
         JsonReader report = new JsonReader(("{'locks':" + array + ",'last_request':7}").replace('\'', '"').getBytes(StandardCharsets.UTF_8));
         report.beginObject();
         report.nextMember();
         locks.take(this, report);
     }
 
-    private SharedLocks unlockAfterAPause(boolean hasPartner) {
-        SharedLocks locks = lead();
+    private void unlockAfterAPause(boolean hasPartner) {
+        locks.look();
         if (hasPartner) {
-            report(locks, "['b','start',1]");
+            report("['b','start',1]");
         }
         locks.look();
         assertTrue(table.lock(holder, "L", false));
@@ -95,7 +94,6 @@ class SharedLocksTest implements SharedLocks.Decider {
         nowMs += 7_000;
         table.unlock(holder, "L");
         locks.look();
-        return locks;
     }
 
     @Override
@@ -126,6 +124,11 @@ class SharedLocksTest implements SharedLocks.Decider {
     @Override
     public boolean lacksReport(Predicate<String> hasReported) {
         return false;
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -228,6 +228,11 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
     }
 
     @Override
+    public boolean isMereCopy() {
+        return !view.takesWrites && status() != null && status().isFollowing();
+    }
+
+    @Override
     public CompletableFuture<Void> catchUp() {
         return Barrier.pass(this);
     }

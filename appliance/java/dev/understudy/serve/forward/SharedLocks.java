@@ -44,6 +44,11 @@ public final class SharedLocks {
         /** Whether a member that a new leader should wait for has yet to report its clients. */
         boolean lacksReport(Predicate<String> hasReported);
 
+        /** Whether this server only copies the database, from one that takes no forwarded writes or locks. It must not hold up the other databases. */
+        default boolean isMereCopy() {
+            return false;
+        }
+
         /** Completes once this server shows every write that the leader had executed before the call. If it fails, try again. */
         CompletableFuture<Void> catchUp();
     }
@@ -87,7 +92,9 @@ public final class SharedLocks {
     }
 
     private synchronized void refresh() {
-        List<Decider> now = deciders.get();
+        List<Decider> all = deciders.get();
+        List<Decider> writable = all.stream().filter(database -> !database.isMereCopy()).toList();
+        List<Decider> now = writable.isEmpty() ? all : writable;
         List<DatabaseLocks> before = databases;
         int kept = 0;
         while (kept < now.size() && kept < before.size() && now.get(kept) == before.get(kept).decider()) {

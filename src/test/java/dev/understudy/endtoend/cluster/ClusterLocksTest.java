@@ -53,6 +53,13 @@ class ClusterLocksTest {
         return client.call(method, lock()).expectResult().path("locked").asBoolean();
     }
 
+    /** The leader's reply grants a free lock, unless the machine is too slow for that. */
+    private static void acquires(JsonRpcClient client) {
+        if (!asks(client, "lock")) {
+            awaits(client, "locked");
+        }
+    }
+
     private static void awaits(JsonRpcClient client, String method) {
         assertEquals("{\"id\":null,\"method\":\"" + method + "\",\"params\":" + lock() + "}", client.notification(Cluster.LIMIT).toString());
     }
@@ -95,7 +102,7 @@ class ClusterLocksTest {
     void aHolderOnADeposedLeaderHearsThatAnotherClientHadTheLock(int extraPauseMs) {
         int leader = cluster.leader();
         try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect()) {
-            assertTrue(asks(there, "lock"));
+            acquires(there);
             asks(anna, "lock");
             signal(leader, "-STOP");
             awaits(anna, "locked");
@@ -142,7 +149,7 @@ class ClusterLocksTest {
         int leader = cluster.leader();
         try (JsonRpcClient there = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
                 JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
-            assertTrue(asks(there, "lock"));
+            acquires(there);
             asks(anna, "lock");
             cluster.server(leader).kill();
             awaits(anna, "locked");

@@ -27,6 +27,7 @@ class SharedLocksTest implements SharedLocks.Decider {
     private final Recorder waiter = new Recorder(new ArrayList<>());
     private long nowMs;
     private boolean leads = true;
+    private boolean isMereCopy;
 
     private record Recorder(List<String> heard) implements LockTable.Client {
         @Override
@@ -70,6 +71,19 @@ class SharedLocksTest implements SharedLocks.Decider {
         assertEquals(SharedLocks.Verdict.LOST, locks.judge(this, "start", 7, "L"));
     }
 
+    @Test
+    void aDatabaseThatIsOnlyCopiedDecidesLocksOnlyIfNoOtherDoes() {
+        SharedLocksTest copy = new SharedLocksTest();
+        copy.leads = false;
+        copy.isMereCopy = true;
+        for (List<SharedLocks.Decider> all : List.<List<SharedLocks.Decider>>of(List.of(copy, this), List.of(copy))) {
+            SharedLocks server = new SharedLocks(noTimer(), () -> all);
+            server.look();
+            server.look();
+            assertEquals(all.contains(this), server.firstTable().lock(holder, "L", false));
+        }
+    }
+
     private static ScheduledExecutorService noTimer() {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         timer.shutdown();
@@ -99,6 +113,11 @@ class SharedLocksTest implements SharedLocks.Decider {
     @Override
     public boolean leads() {
         return leads;
+    }
+
+    @Override
+    public boolean isMereCopy() {
+        return isMereCopy;
     }
 
     @Override

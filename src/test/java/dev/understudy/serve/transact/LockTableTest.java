@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Who holds a lock and who is told, as with the peer (its quirks included). */
@@ -90,6 +91,21 @@ class LockTableTest {
         table.unlock(bert, "l");
         assertEquals(List.of("anna locked l"), takeTold());
         assertTrue(table.isHeldBy(anna, "l"));
+    }
+
+    @Test
+    void aDecisionAppliesDespiteLaterRequestsExceptASteal() {
+        table.setDecidedElsewhere(true);
+        table.lock(anna, "l", false);
+        long version = table.lines().version();
+        Set<Long> holders = Set.of(table.lines().claims().getFirst().number());
+        table.lock(bert, "l", false);
+        table.decided(version, holders, Set.of());
+        assertEquals(List.of("anna locked l"), takeTold());
+        table.lock(carl, "l", true);
+        table.decided(version, holders, Set.of());
+        assertEquals(List.of("anna stolen l"), takeTold());
+        assertFalse(table.isDecided(carl, "l"));
     }
 
     @Test

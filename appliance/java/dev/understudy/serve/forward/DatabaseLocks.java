@@ -72,7 +72,7 @@ final class DatabaseLocks {
     private record Grant(LockTable.Client client, String lock, Runnable action) {}
 
     /** Another member, as the leader sees it. */
-    private final class Other {
+    private static final class Other {
         /** Its id, which changes if it repairs itself. */
         private volatile String server;
         private final Map<Long, Remote> clients = new ConcurrentHashMap<>();

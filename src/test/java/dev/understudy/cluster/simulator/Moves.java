@@ -26,6 +26,7 @@ final class Moves {
     private final OldFiles oldFiles;
     /** Null until {@link #begin} is called. */
     private CompletableFuture<Void> begun;
+    private boolean hasPlayed;
 
     Moves(SimulatedCluster cluster, OldFiles oldFiles) {
         this.cluster = cluster;
@@ -50,16 +51,17 @@ final class Moves {
         }
     }
 
-    /** Plays one of the longer procedures. The cluster must have settled, and must settle again. */
+    /** Plays one of the longer procedures, but only once, because a move can take 15 s. The cluster must have settled, and must settle again. */
     void play(String database, Random random) throws IOException {
         List<Node> members = cluster.members(database);
-        if (members.size() < 2 || begun != null && !begun.isDone()) {
+        if (hasPlayed || members.size() < 2 || begun != null && !begun.isDone()) {
             return;
         }
+        hasPlayed = true;
         Node node = Round.pick(members, random);
         List<Node> others = members.stream().filter(other -> other != node).toList();
         Node spare = cluster.nodes.getLast();
-        if (!cluster.isMajority(database, others) || random.nextInt(4) == 0) {
+        if (others.size() < 2 || !cluster.isMajority(database, others) || random.nextInt(4) == 0) {
             moveAndReturn(node, database, random.nextBoolean());
         } else if (cluster.databases.size() == 1 && spare.image(database).file() == null && !spare.isUp() && random.nextBoolean()) {
             relocate(node, spare, database);
@@ -80,11 +82,11 @@ final class Moves {
         Waiting.pause(WATCH_MS);
     }
 
-    /** The others move while one member is down. The operator may then give its file all the new addresses, and a new one of its own. */
+    /** Two members move while a third is down. The operator may then give its file all the new addresses, and a new one of its own. */
     private void moveWithout(Node absent, List<Node> others, String database, boolean rewritesFile) throws IOException {
         absent.kill(1);
         Map<UuidAtom, String> addresses = new HashMap<>(Map.of(id(absent, database), other(absent.address(database))));
-        for (Node node : others) {
+        for (Node node : others.subList(0, 2)) {
             move(node, database, other(node.address(database))).join();
             addresses.put(id(node, database), node.address(database));
         }

@@ -43,28 +43,29 @@ final class Operator {
     }
 
     /** @param isAlone whether no other client writes, so that a restore may cover all tables */
-    void play(Node node, boolean isAlone, Random random) throws IOException {
+    void play(boolean isAlone, Random random) throws IOException {
         try {
-            set(anyBut(null), "untouched", 0);
-            String good = idOf(set(anyBut(null), "value", 1));
+            set(null, "untouched", 0);
+            String good = idOf(set(null, "value", 1));
             Map<String, String> wanted = new TreeMap<>(rows);
             if (random.nextInt(3) == 0) {
                 within(ANSWER_LIMIT_MS, round.convert(cluster.clients(database)));
             }
-            String mistake = idOf(set(anyBut(null), "value", 2));
+            String mistake = idOf(set(null, "value", 2));
             round.heal();
+            Node node = Round.pick(membersBut(null), random);
             int held = cluster.network.heldCount();
             boolean isCutOff = inject(node, Round.pick(List.of(Fault.NONE, Fault.LAG, Fault.CUT_OFF, Fault.CUT_OFF), random), random);
             boolean undoes = random.nextInt(3) == 0;
             if (random.nextBoolean() && hasMajorityWithout(node)) {
-                set(anyBut(node), "second mistake", 2);
+                set(node, "second mistake", 2);
                 wanted.putAll(undoes ? Map.of(prefix + "second mistake", "2") : Map.of());
             }
             String command = undoes ? "undo " + mistake : "restore --to=" + good + (isAlone ? "" : " --table=setting");
             JsonRpcClient.Reply reply = run(node, command + " --yes --db=" + database, random.nextBoolean());
             boolean isOverwritten = reply == null && random.nextBoolean() && hasMajorityWithout(node);
             if (isOverwritten) {
-                set(anyBut(node), "value", 3);
+                set(node, "value", 3);
             }
             cluster.network.heal();
             cluster.network.releaseAllBut(held);
@@ -90,8 +91,13 @@ final class Operator {
         return cluster.isMajority(database, cluster.members(database).stream().filter(other -> other != node).toList());
     }
 
-    private Node anyBut(Node node) throws IOException {
-        return cluster.members(database).stream().filter(other -> other != node).findFirst().orElseThrow(() -> new IOException("no member is left"));
+    /** Never empty. */
+    private List<Node> membersBut(Node node) throws IOException {
+        List<Node> members = cluster.members(database).stream().filter(other -> other != node).toList();
+        if (members.isEmpty()) {
+            throw new IOException("no member is left");
+        }
+        return members;
     }
 
     /** Returns null if the operator abandons the command. One who does not heals the network, and waits longer. */
@@ -141,8 +147,13 @@ final class Operator {
         }
     }
 
-    /** Returns the comment of the transaction. */
-    private String set(Node node, String row, int value) throws IOException {
+    /**
+     * Returns the comment of the transaction.
+     *
+     * @param avoided a node that must not get the write; or null
+     */
+    private String set(Node avoided, String row, int value) throws IOException {
+        Node node = membersBut(avoided).getFirst();
         String name = prefix + row;
         String comment = name + " becomes " + value;
         String change = rows.containsKey(name) ? "'update','where':[['name','==','" + name + "']]" : "'insert'";
@@ -157,7 +168,7 @@ final class Operator {
     }
 
     private String idOf(String comment) throws IOException {
-        try (JsonRpcClient control = anyBut(null).control()) {
+        try (JsonRpcClient control = membersBut(null).getFirst().control()) {
             String log = Clients.result(Clients.call(control, "understudy/log", "'--table=setting','--limit=1','--db=" + database + "'")).asText();
             Matcher id = ID.matcher(log);
             if (!log.contains(comment) || !id.find()) {
@@ -169,7 +180,7 @@ final class Operator {
 
     /** Reads in a write, so that the result is current. */
     private Map<String, String> read() throws IOException {
-        try (JsonRpcClient client = anyBut(null).connect()) {
+        try (JsonRpcClient client = membersBut(null).getFirst().connect()) {
             Map<String, String> found = new TreeMap<>();
             for (JsonNode row : Clients.result(Clients.call(client, "transact", "'" + database
                     + "',{'op':'select','table':'setting','where':[]},{'op':'insert','table':'section','row':{}}")).get(0).get("rows")) {

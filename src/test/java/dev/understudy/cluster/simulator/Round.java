@@ -110,7 +110,7 @@ final class Round {
         switch (random.nextInt(4)) {
             case 0 -> views.get(database).switchSource(pickNode(random, true));
             case 1 -> moves.play(database, random);
-            default -> new Operator(this, cluster, database, newName()).play(pickNode(random, true), true, random);
+            default -> new Operator(this, cluster, database, newName()).play(true, random);
         }
         heal();
         contend(database, pickNode(random, true), random).join();
@@ -191,7 +191,7 @@ final class Round {
             case PIPELINE -> servers().forEach(each -> clients.pipeline(each, random));
             case ROAM -> views.get(database).roam(node, other);
             case SWITCH_SOURCE -> views.get(database).switchSource(node);
-            case OPERATE -> whileHealthy(() -> new Operator(this, cluster, database, newName()).play(node, false, random));
+            case OPERATE -> whileHealthy(() -> new Operator(this, cluster, database, newName()).play(false, random));
             case READDRESS -> whileHealthy(() -> moves.play(database, random));
         }
     }

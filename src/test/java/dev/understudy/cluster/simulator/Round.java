@@ -55,7 +55,6 @@ final class Round {
     private int names;
     private int gate;
     private int version;
-    private boolean hasOwnDatabase;
 
     Round(SimulatedCluster cluster, SimulatedRelay relay) {
         this.cluster = cluster;
@@ -76,8 +75,8 @@ final class Round {
         oldFiles.copy(cluster.nodes.getFirst(), cluster.databases.getFirst());
         network.inject(SimulatedNetwork.Fault.DUPLICATE, "SNAPSHOT", schedule.nextInt(STEPS));
         cluster.nodes.forEach(Node::keepArchive);
-        hasOwnDatabase = schedule.nextInt(8) == 0;
-        if (hasOwnDatabase) {
+        if (schedule.nextInt(8) == 0) {
+            // The servers then differ in the database whose name sorts first.
             cluster.found(cluster.nodes.getFirst(), "w");
         }
         cluster.grow(pick(List.of(1, 1, 2, 3, 3, 3, 4, 5), schedule));
@@ -156,7 +155,7 @@ final class Round {
             case WAIT -> servers().forEach(each -> clients.write(each, Clients.waitFor("gate" + gate, random.nextInt(3) > 0),
                     random.nextBoolean() ? "{'op':'abort'}" : "{'op':'comment','comment':''}"));
             case OPEN_GATE -> clients.openGate(node, "gate" + gate++);
-            case LOCK -> assertLock(clients, node, pickNode(random, true));
+            case LOCK -> clients.assertLock(node, pickNode(random, true));
             case CONVERT -> convert(clients);
             case IDLE -> Waiting.pause(IDLE_MS);
             case COMPACT -> Stream.of(node, other).forEach(each -> cluster.command(each, server -> server.compact(database)));
@@ -207,22 +206,8 @@ final class Round {
     }
 
     private CompletableFuture<Void> contend(String database, Node lagging, Random random) throws IOException {
-        if (!agreesOnLocks()) {
-            return CompletableFuture.completedFuture(null);
-        }
         network.lag(SimulatedNetwork.Fault.DELAY, lagging.address(database));
         return new Contenders(cluster, database, newName()).compete(random).completeOnTimeout(null, 4 * IDLE_MS, TimeUnit.MILLISECONDS);
-    }
-
-    /** Servers agree on locks only while they have the same first database. */
-    private boolean agreesOnLocks() {
-        return cluster.databases.size() == 1 && !hasOwnDatabase || cluster.dismissed.isEmpty() && cluster.harmed.isEmpty();
-    }
-
-    private void assertLock(Clients clients, Node holder, Node thief) {
-        if (agreesOnLocks()) {
-            clients.assertLock(holder, thief);
-        }
     }
 
     CompletableFuture<Void> convert(Clients clients) {

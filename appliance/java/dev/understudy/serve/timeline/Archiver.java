@@ -12,6 +12,7 @@ import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.store.archive.Archive;
+import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchiveLimits;
 import dev.understudy.store.archive.ArchiveWriter;
 import dev.understudy.store.archive.Window;
@@ -61,6 +62,7 @@ public final class Archiver implements AutoCloseable {
     private static final long RESERVE_BYTES = 64 << 20;
     private static final int RESERVE_LIMIT_PERCENT = 20;
     private static final int RESERVE_COPIES = 2;
+    private static final String BEHIND = "this server is disconnected, catching up or busy, so its archive may lack the latest transactions";
     private static final Logger LOG = LoggerFactory.getLogger("archive");
 
     private final Path directory;
@@ -158,7 +160,24 @@ public final class Archiver implements AutoCloseable {
                 .completeOnTimeout(false, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         String trouble = trouble();
         return trouble != null ? trouble : !isDone ? "the archive is busy, and lacks the latest transactions"
-                : isLinked && wasCurrent ? null : "this server is disconnected, catching up or busy, so its archive may lack the latest transactions";
+                : isLinked && wasCurrent ? null : BEHIND;
+    }
+
+    /** The same, but first catches up with the leader, because a server notices only after seconds that it is cut off. A backup cannot do that. */
+    public String catchUpAndFlush(BooleanSupplier isAbandoned) {
+        boolean isBackup = sources.getLast().database().model().service() instanceof ClientService.Backup;
+        try {
+            if (!isBackup && isCurrent.getAsBoolean()) {
+                leader(isAbandoned).catchUp(0);
+            }
+        } catch (ArchiveException unconfirmed) {
+            return Objects.requireNonNullElse(flush(), BEHIND);
+        }
+        return flush();
+    }
+
+    private Leader leader(BooleanSupplier isAbandoned) {
+        return new Leader(copies, () -> sources.getLast().database(), isAbandoned);
     }
 
     /** The archive with all that is committed, and the database. It waits for the disk. */
@@ -176,7 +195,7 @@ public final class Archiver implements AutoCloseable {
         if (!request.kind().writes()) {
             return timeline().answer(request);
         }
-        Leader leader = new Leader(copies, () -> sources.getLast().database(), isAbandoned);
+        Leader leader = leader(isAbandoned);
         // First, so that the archive has the leader's transactions when ids and times are looked up.
         ServedDatabase database = leader.catchUp(0);
         String lag = flush();

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** The server that decides on writes, which may be this one, as one undo or restore deals with it. Used by the thread of that command. */
+/** The server that decides on writes, which may be this one, as one command deals with it. Used by the thread of that command. */
 final class Leader {
     private static final int CATCH_UP_LIMIT_SECONDS = 10;
     /** How often a command that waits checks that its operator is still there. */

@@ -29,7 +29,8 @@ public final class AuditCommands {
         }
         commands.add(new Command("understudy/archive", "[DB]", 0, 1, (options, arguments) -> {
             Archiver archiver = audits.get().choose(arguments.isEmpty() ? null : arguments.getFirst());
-            return CommandReply.lines(Stream.of(archiver.directory().toString(), archiver.flush()).filter(Objects::nonNull).toList());
+            String lag = archiver.catchUpAndFlush(options::hasClientLeft);
+            return CommandReply.lines(Stream.of(archiver.directory().toString(), lag).filter(Objects::nonNull).toList());
         }));
         commands.add(new Command("understudy/verify", "[--json] [DB]", 0, 2, (options, arguments) -> verify(audits.get(), arguments)));
         commands.add(new Command("understudy/progress", "", 0, 0,

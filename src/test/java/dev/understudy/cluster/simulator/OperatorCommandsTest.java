@@ -119,6 +119,13 @@ class OperatorCommandsTest extends Scenario {
     }
 
     @Test
+    void aBackupFromACutOffMemberIsNotCalledCurrent() {
+        cluster.network.isolate("c");
+        AtomicInteger polls = new AtomicInteger();
+        assertHas(c.server().audits().choose(X).catchUpAndFlush(() -> polls.incrementAndGet() > 10), "lack");
+    }
+
+    @Test
     void aLeaderWithoutAMajorityTakesNoRestore() throws IOException {
         cluster.network.isolate("a");
         CompletableFuture<String> command = restoreInVain(a);

@@ -54,7 +54,10 @@ class DeposedActiveTest {
     @Test
     void aServerWithASuccessorDoesNotCallItsOwnCopyRestored() throws IOException {
         try (ServerProcess server = start()) {
-            Waiting.until("it is active", () -> Servers.control(server, "ovsdb-server/disconnect-active-ovsdb-server").isEmpty());
+            Waiting.until("it is promoted", () -> {
+                Servers.control(server, "understudy/promote", "--force");
+                return Files.readString(directory.resolve("register.value")).contains(" a ");
+            });
             addSwitch(server, "good");
             Waiting.until("it is archived", () -> Servers.control(server, "understudy/log").contains("good"));
             String to = "--to=" + Json.parse(Servers.control(server, "understudy/log", "--json")).findValuesAsText("id").getLast();

@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client hears of a grant only when the turn of the former holder is over. */
+@Tag("long")
 @Timeout(180)
 class LockGrantsTest extends Scenario {
     @Test

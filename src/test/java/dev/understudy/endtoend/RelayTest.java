@@ -1,6 +1,7 @@
 package dev.understudy.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,8 +151,27 @@ class RelayTest {
         assertEquals(1, rows(relay).size());
     }
 
+    @ParameterizedTest
+    @CsvSource({"OURS", "PEER"})
+    void aWriteMayDependOnOneThatIsNotAnsweredYet(ServerKind sourceKind) {
+        ServerProcess source = source(sourceKind);
+        ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());
+        awaitAvailable(relay);
+        try (JsonRpcClient client = relay.connect()) {
+            client.transact("['D',{'op':'insert','table':'T','row':{'n':1}}]");
+            Program.of("/bin/kill", "-STOP", Long.toString(source.pid())).output();
+            List<JsonNode> requests = Stream.of("{'op':'delete','table':'T','where':[]}", "{'op':'insert','table':'T','row':{'n':1,'b':true}}",
+                    "{'op':'wait','table':'T','where':[],'columns':['b'],'until':'==','rows':[{'b':true}],'timeout':0},{'op':'insert','table':'T','row':{}}")
+                    .map(operations -> client.request("transact", Json.of("['D'," + operations + "]"))).toList();
+            client.call("echo", Json.array());
+            Program.of("/bin/kill", "-CONT", Long.toString(source.pid())).output();
+            requests.forEach(id -> assertNull(client.reply(id).expectResult().findValue("error")));
+        }
+        assertEquals(2, rows(source).size());
+    }
+
     @Test
-    void waitsAreSatisfiedHereFirst() {
+    void aWriteWaitsForItsConditionAtTheSource() {
         ServerProcess source = source(ServerKind.OURS);
         ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());
         awaitAvailable(relay);

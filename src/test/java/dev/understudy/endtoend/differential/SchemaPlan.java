@@ -115,6 +115,11 @@ record SchemaPlan(String name, List<TablePlan> tables) {
         return Optional.empty();
     }
 
+    /** A select of all rows for each table. */
+    List<JsonNode> everything() {
+        return tables.stream().<JsonNode>map(table -> Json.of("{'op':'select','where':[],'table':'" + table.name() + "'}")).toList();
+    }
+
     TablePlan table(String wanted) {
         return tables.stream().filter(table -> table.name().equals(wanted)).findFirst().orElseThrow();
     }

@@ -75,14 +75,14 @@ final class Story {
             JsonNode everything = trackerPlan().json(Map.of(), true);
             Told told = twins.monitor(0, "monitor", Json.array(Json.text(schema.name()), TRACKER, everything));
             replica.apply(told.reply().expectResult());
-            twins.transact(0, everything());
+            twins.transact(0, schema.everything());
         });
     }
 
     /** A restart rounds Open vSwitch's reals to the 15 digits that both servers show. Writing ours back does the same. */
     private void roundReals(ServerProcess server) {
         try (JsonRpcClient client = server.connect()) {
-            JsonNode contents = client.transact(Json.array(Json.text(schema.name())).addAll(everything()));
+            JsonNode contents = client.transact(Json.array(Json.text(schema.name())).addAll(schema.everything()));
             for (TablePlan table : schema.tables()) {
                 List<String> reals = table.columns().stream().filter(column -> column.mutable() && column.type().key().atomic() == BaseType.Atomic.REAL)
                         .map(SchemaPlan.ColumnPlan::name).toList();
@@ -100,7 +100,7 @@ final class Story {
     void close() {
         telling(() -> {
             if (!abandoned) {
-                twins.transact(0, everything());
+                twins.transact(0, schema.everything());
                 twins.plain(0, "unlock", Json.array(Json.text(RandomTransaction.heldLock(schema))));
             }
         });
@@ -130,8 +130,8 @@ final class Story {
             transacted++;
         } catch (Disagreement e) {
             if (e.getMessage().startsWith(Twins.NOTIFIED_SESSION) && twins.monitorsRenewedVersion() && !peerLeftDanglingReference()) {
-                List<JsonNode> contents = twins.separately(everything());
-                new Comparison(renaming).transaction(everything(), contents.getFirst(), contents.getLast());
+                List<JsonNode> contents = twins.separately(schema.everything());
+                new Comparison(renaming).transaction(schema.everything(), contents.getFirst(), contents.getLast());
             } else if (!peerLeftDanglingReference()) {
                 throw e;
             }
@@ -140,7 +140,7 @@ final class Story {
     }
 
     private boolean peerLeftDanglingReference() {
-        List<JsonNode> contents = twins.separately(everything());
+        List<JsonNode> contents = twins.separately(schema.everything());
         boolean first = schema.danglingReference(contents.getFirst()).isPresent();
         boolean second = schema.danglingReference(contents.getLast()).isPresent();
         return otherIsPeer ? first || second : first && !second;
@@ -229,18 +229,10 @@ final class Story {
         return dice.of(Json.NODES.numberNode(number), Json.text("m" + number), Json.parse("[1,{\"a\":" + number + "}]"));
     }
 
-    private List<JsonNode> everything() {
-        List<JsonNode> selects = new ArrayList<>();
-        for (TablePlan table : schema.tables()) {
-            selects.add(Json.of("{'op':'select','where':[],'table':'" + table.name() + "'}"));
-        }
-        return selects;
-    }
-
     /** Both files hold the same rows in the eyes of the peer's tool, which reads them without any server. */
     void compareFiles(Path peer, Path other) {
         telling(() -> {
-            List<JsonNode> selects = everything();
+            List<JsonNode> selects = schema.everything();
             Program.Outcome expected = query(peer, selects);
             JsonNode actual = Json.parse(query(other, selects).expectSuccess());
             // Open vSwitch writes reals with 15 digits, and cannot read its own file if two results of mutations then coincide.

@@ -7,6 +7,8 @@
  * ({@link dev.understudy.endtoend.differential.Comparison}) under a bijection of UUIDs
  * ({@link dev.understudy.endtoend.differential.Renaming}) that grows as results arrive.
  *
+ * <p>A {@link dev.understudy.endtoend.differential.Pipeline} sends such transactions in bursts, through servers that forward them.
+ *
  * <p>Not compared: the wording of error details, the order of rows that come in the peer's hash order, and
  * transaction ids, which the peer does not keep for a standalone database. Two runs of the peer against itself must
  * agree, and a falsified answer must be seen: both are tests here.

@@ -7,6 +7,7 @@ import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** What can be told of a "transact" request without executing it. Any thread may ask; the readers stand at the parameters. */
 public final class OperationSurvey {
@@ -19,6 +20,16 @@ public final class OperationSurvey {
 
     /** Whether there is a "wait" that does not time out at once. */
     public static boolean mayBlock(JsonReader reader) {
+        return any(reader, operation -> operation.kind() == Kind.WAIT
+                && !(operation.find(Operation.Member.TIMEOUT, JsonToken.NUMBER) && reader.readNumber() && reader.longValue() == 0));
+    }
+
+    /** Whether there is an "assert" of a lock. */
+    public static boolean asserts(JsonReader reader, String lock) {
+        return any(reader, operation -> operation.kind() == Kind.ASSERT && lock.equals(operation.findId(Operation.Member.LOCK)));
+    }
+
+    private static boolean any(JsonReader reader, Predicate<Operation> matches) {
         Operation operation = new Operation(reader);
         reader.beginArray();
         reader.nextElement();
@@ -26,8 +37,7 @@ public final class OperationSurvey {
         try {
             for (int number = 1; reader.nextElement(); number++) {
                 operation.read(number);
-                if (operation.kind() == Kind.WAIT
-                        && !(operation.find(Operation.Member.TIMEOUT, JsonToken.NUMBER) && reader.readNumber() && reader.longValue() == 0)) {
+                if (matches.test(operation)) {
                     return true;
                 }
                 operation.leave();

@@ -174,7 +174,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
                     state = new SyncState.Connecting(source);
                 }
             }
-            case Effect.Answered answered -> LOG.debug("{}: ignoring an unneeded reply from the source", name());
+            case Effect.Answered _, Effect.LockChanged _ -> LOG.debug("{}: ignoring an unneeded reply from the source", name());
             case Effect.ConnectedChanged changed -> LOG.debug("{}: connected: {}", name(), changed.connected());
         }
     }

@@ -1,5 +1,6 @@
 package dev.understudy.relay.host;
 
+import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.Connection;
@@ -109,6 +110,32 @@ final class ForwardedTransactions {
         return id;
     }
 
+    /**
+     * Sends a request about a lock, unless its connection has ended. The transactions of the lock's former holder must not run when the relay holds it for
+     * another client, so all that are queued go first, and those that assert it and may be waiting at the source are canceled.
+     */
+    synchronized void sendForLock(Connection connection, String lock, JsonWriter request) {
+        if (source != connection) {
+            return;
+        }
+        while (unsent.size() > 0) {
+            send(requestIds.getAsLong(), takeUnsent());
+        }
+        for (PendingTransaction transaction : unanswered.upTo(Long.MAX_VALUE)) {
+            if (transaction.isBlocked() && OperationSurvey.asserts(transaction.params(), lock)) {
+                sendCancel(unanswered.numberOf(transaction));
+            }
+        }
+        source.sendCopy(request);
+    }
+
+    private void sendCancel(long id) {
+        JsonWriter writer = new JsonWriter();
+        JsonRpcWriter.beginNotification(writer, "cancel");
+        JsonRpcWriter.endNotification(writer.beginArray().value(id).endArray());
+        source.sendCopy(writer);
+    }
+
     /** From now on the source is there: sends what waits for it. */
     synchronized void begin(Connection connection) {
         source = connection;
@@ -137,10 +164,7 @@ final class ForwardedTransactions {
     synchronized boolean withdraw(PendingTransaction transaction) {
         Long id = unanswered.numberOf(transaction);
         if (id != null && transaction.isBlocked()) {
-            JsonWriter writer = new JsonWriter();
-            JsonRpcWriter.beginNotification(writer, "cancel");
-            JsonRpcWriter.endNotification(writer.beginArray().value(id.longValue()).endArray());
-            source.sendCopy(writer);
+            sendCancel(id);
         }
         return id != null ? unanswered.take(id) != null : unsent.remove(transaction.client(), transaction);
     }

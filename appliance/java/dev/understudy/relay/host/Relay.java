@@ -7,6 +7,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.transact.CommitListener;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.Journal;
+import dev.understudy.serve.transact.LockSource;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -25,17 +26,20 @@ final class Relay implements ServiceModel {
     private final boolean available;
     private final BooleanSupplier connected;
     private final ForwardedTransactions forwarding;
+    private final LockSource locks;
     private final Execution execution;
 
     /**
      * @param available whether this holds what the source has, rather than the place of it until that is known
      * @param connected whether the source was followed lately
      */
-    Relay(Database database, boolean available, BooleanSupplier connected, ForwardedTransactions forwarding, CommitListener listener, Execution.Means means) {
+    Relay(Database database, boolean available, BooleanSupplier connected, ForwardedTransactions forwarding, LockSource locks, CommitListener listener,
+            Execution.Means means) {
         this.schema = database.schema();
         this.available = available;
         this.connected = connected;
         this.forwarding = forwarding;
+        this.locks = locks;
         this.execution = new Execution(database, new Journal.InMemory(new RandomUuids()), listener, false, false, means, forwarding::forward);
     }
 
@@ -68,6 +72,11 @@ final class Relay implements ServiceModel {
     @Override
     public boolean mayForward() {
         return forwarding.hasSource();
+    }
+
+    @Override
+    public LockSource lockSource() {
+        return locks;
     }
 
     @Override

@@ -39,6 +39,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     private final Execution.Means means;
     private final SourceLink link;
     private final ForwardedTransactions forwarding;
+    private final ForwardedLocks locks;
     private final SourceQuestions questions;
     /** For ids of transactions whose source gives none. Used on the writer. */
     private final UuidSource ids = new RandomUuids();
@@ -57,6 +58,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         this.means = means;
         AtomicLong requestIds = new AtomicLong();
         this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
+        this.locks = new ForwardedLocks(requestIds::incrementAndGet, forwarding, action -> model.execute(action, null));
         this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
         this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this, SourceLink.NO_GREETING);
         serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
@@ -64,7 +66,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
 
     private void serve(Database database, boolean available, UuidAtom id) {
         ServedDatabase next = new ServedDatabase(database.schema(), History.ofRelay(id), means.budget());
-        model = new Relay(database, available, () -> connected, forwarding, next, means);
+        model = new Relay(database, available, () -> connected, forwarding, locks, next, means);
         next.serve(model);
         served = next;
     }
@@ -116,12 +118,15 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
             case Effect.Began() -> {
                 questions.setSource(connection);
                 forwarding.begin(connection);
+                model.execute(() -> locks.begin(connection), null);
             }
             case Effect.Ended() -> {
                 questions.setSource(null);
                 List<PendingTransaction> lost = forwarding.end();
                 model.execute(() -> lost.forEach(PendingTransaction::giveUp), null);
+                model.execute(locks::end, null);
             }
+            case Effect.LockChanged(String lock, boolean isHeld) -> model.execute(() -> locks.changed(lock, isHeld), null);
             case Effect.Answered(long id, JsonRpcMessage message) -> answer(id, message, connection);
             case Effect.ConnectedChanged(boolean now) -> {
                 connected = now;
@@ -136,6 +141,8 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         PendingTransaction transaction = forwarding.take(id);
         if (transaction != null) {
             model.execute(() -> ForwardedTransactions.answer(transaction, message), connection == null ? null : connection.loopExecutor());
+        } else {
+            model.execute(() -> locks.answered(id, message), null);
         }
     }
 

@@ -52,6 +52,9 @@ public sealed interface Effect {
      */
     record Answered(long id, JsonRpcMessage message) implements OfContents {}
 
+    /** The source has granted a lock that was requested by others, or has taken it away. */
+    record LockChanged(String lock, boolean isHeld) implements OfContents {}
+
     /** Drop the connection and make another. */
     record Reconnect(String why) implements OfConnection {}
 

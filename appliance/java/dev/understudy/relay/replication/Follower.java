@@ -416,6 +416,7 @@ public final class Follower {
                     giveUp("the source canceled the monitor of its _Server database");
                 }
             }
+            case "locked", "stolen" -> effects.add(new Effect.LockChanged(new JsonReader(monitor).readString(), message.method().equals("locked")));
             default -> LOG.debug("{}: received unexpected notification message", source);
         }
     }

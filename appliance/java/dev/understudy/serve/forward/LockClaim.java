@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * One client's request for a lock, until it is released. It gets in line in each shared database once it has passed the previous one, and is granted when it
  * has passed all. Used on the client's thread, except for methods marked thread-safe.
  */
-public final class LockClaim {
+public final class LockClaim implements Claim {
     private final SharedLocks shared;
     private final Client client;
     private final String lock;
@@ -99,12 +99,12 @@ public final class LockClaim {
         return shared.databases().isEmpty();
     }
 
-    /** Whether the client was last told that it holds the lock. */
+    @Override
     public boolean isGranted() {
         return isGranted;
     }
 
-    /** Whether the grant waits only for other servers, and not for another client. */
+    @Override
     public boolean isImminent() {
         return !isGranted && !isLocal() && (places.getFirst().holds() || isRobbed());
     }
@@ -231,24 +231,25 @@ public final class LockClaim {
         }
     }
 
+    @Override
     public void release() {
         isGranted = false;
         shared.claims().remove(this);
         leaveFrom(0);
     }
 
-    /** Whether an {@code assert} succeeds, as far as this server knows. Thread-safe. */
+    @Override
     public boolean holds() {
         shared.databases().forEach(DatabaseLocks::checkLease);
         return places.stream().findFirst().filter(Place::holds).isPresent() && (isLocal() || losses.get() == 0 && isGranted);
     }
 
-    /** Thread-safe. */
+    @Override
     public boolean isInLine() {
         return places.stream().findFirst().filter(first -> first.table.isInLine(first, lock)).isPresent();
     }
 
-    /** The number under which the leader of a database knows this holder; 0 if the client does not hold the lock. Thread-safe. */
+    @Override
     public long numberIn(String database) {
         return !holds() ? 0 : shared.databases().stream().filter(each -> each.decider().served().name().equals(database))
                 .flatMap(each -> places.stream().filter(place -> place.table == each.table()))

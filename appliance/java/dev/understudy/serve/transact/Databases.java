@@ -43,6 +43,12 @@ public final class Databases {
         return served.byName.values();
     }
 
+    /** Null unless the server has only relays. Only the first one requests locks: two that have the same source would wait for each other. */
+    public LockSource lockSource() {
+        List<LockSource> sources = all().stream().filter(database -> !database.isReserved()).map(database -> database.model().lockSource()).toList();
+        return sources.isEmpty() || sources.contains(null) ? null : sources.getFirst();
+    }
+
     /** @throws AdministrationException when no database can be added under a name, saying why */
     public void checkNew(String name) {
         if (name.startsWith("_")) {

@@ -101,6 +101,11 @@ public interface ServiceModel {
         return false;
     }
 
+    /** Null unless this is a relay. */
+    default LockSource lockSource() {
+        return null;
+    }
+
     /** Whether transactions that clients have seen at another server may arrive here in a moment. */
     default boolean isCatchingUp() {
         return false;

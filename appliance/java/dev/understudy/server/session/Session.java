@@ -71,7 +71,7 @@ final class Session implements ConnectionHandler, Watcher {
         this.connection = connection;
         this.remote = remote;
         this.principal = principal;
-        this.locks = new SessionLocks(this, connection, all.means().locks(), all.lockQuotas());
+        this.locks = new SessionLocks(this, connection, all.means().locks(), all.means().databases(), all.lockQuotas());
         this.output = new SessionOutput(this, connection, all.means().encoders());
         this.monitors = new SessionMonitors(this, output, connection, all);
         this.transactions = new SessionTransactions(this, order, output, connection, locks, monitors);

@@ -8,8 +8,12 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.serve.access.Principal;
+import dev.understudy.serve.forward.Claim;
 import dev.understudy.serve.forward.LockClaim;
+import dev.understudy.serve.forward.RelayedClaim;
 import dev.understudy.serve.forward.SharedLocks;
+import dev.understudy.serve.transact.Databases;
+import dev.understudy.serve.transact.LockSource;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,9 +35,10 @@ final class SessionLocks {
     private final Connection connection;
     private final Principal principal;
     private final SharedLocks shared;
+    private final Databases databases;
     private final LockQuotas quotas;
     /** Those that the client asked for and has not given back, whether it holds them or not. Changed on the session's loop only. */
-    private final Map<String, LockClaim> claims = new ConcurrentSkipListMap<>();
+    private final Map<String, Claim> claims = new ConcurrentSkipListMap<>();
 
     /** Tells the client what becomes of one request, first by its reply and then by notifications. */
     private final class Notices implements LockClaim.Client {
@@ -90,11 +95,12 @@ final class SessionLocks {
         }
     }
 
-    SessionLocks(Session session, Connection connection, SharedLocks shared, LockQuotas quotas) {
+    SessionLocks(Session session, Connection connection, SharedLocks shared, Databases databases, LockQuotas quotas) {
         this.session = session;
         this.connection = connection;
         this.principal = session.principal();
         this.shared = shared;
+        this.databases = databases;
         this.quotas = quotas;
     }
 
@@ -107,7 +113,10 @@ final class SessionLocks {
         }
         quotas.take(principal, name);
         Notices notices = new Notices(name);
-        LockClaim claim = new LockClaim(shared, notices, principal.lockKey(name), steal);
+        String key = principal.lockKey(name);
+        // A relay's source has no name for the private locks of a client with a role.
+        LockSource source = key.equals(name) ? databases.lockSource() : null;
+        Claim claim = source == null ? new LockClaim(shared, notices, key, steal) : new RelayedClaim(shared, source, notices, name, steal);
         claims.put(name, claim);
         connection.account().add(Use.LOCKS, heldBytes(name));
         if (claim.isImminent()) {
@@ -124,7 +133,7 @@ final class SessionLocks {
     /** Does "unlock". */
     void unlock(JsonRpcMessage request) {
         String name = name(request);
-        LockClaim claim = claims.remove(name);
+        Claim claim = claims.remove(name);
         if (claim == null) {
             throw OvsdbException.syntax(request.params(), request.paramsFrom(), "unlock: \"unlock\" without \"lock\" or \"steal\"");
         }
@@ -132,7 +141,7 @@ final class SessionLocks {
         connection.account().add(Use.LOCKS, -heldBytes(name));
     }
 
-    private void release(LockClaim claim) {
+    private void release(Claim claim) {
         claim.release();
         quotas.release(principal);
     }
@@ -153,7 +162,7 @@ final class SessionLocks {
 
     /** Any thread may call. */
     boolean holds(String lock) {
-        LockClaim claim = claims.get(lock);
+        Claim claim = claims.get(lock);
         return claim != null && claim.holds();
     }
 

@@ -1,6 +1,7 @@
 package dev.understudy.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -168,6 +169,55 @@ class RelayTest {
             requests.forEach(id -> assertNull(client.reply(id).expectResult().findValue("error")));
         }
         assertEquals(2, rows(source).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OURS", "PEER"})
+    void aLockHasOneHolderAmongTheClientsOfTheRelayAndItsSource(ServerKind sourceKind) {
+        String write = "['D',{'op':'assert','lock':'l'},{'op':'insert','table':'T','row':{'n':%d}}]";
+        JsonNode lock = Json.of("['l']");
+        ServerProcess source = source(sourceKind);
+        ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());
+        awaitAvailable(relay);
+        try (JsonRpcClient direct = source.connect(); JsonRpcClient first = relay.connect(); JsonRpcClient second = relay.connect()) {
+            direct.call("lock", lock).expectResult();
+            first.call("monitor", Json.of("['D','m',{'T':[{}]}]")).expectResult();
+            assertFalse(first.call("lock", lock).expectResult().get("locked").asBoolean());
+            assertEquals("not owner", first.transact(write.formatted(0)).at("/0/error").asText());
+            direct.request("transact", Json.of(write.formatted(1)));
+            direct.call("unlock", lock).expectResult();
+            assertNotified(first, "update", "locked");
+            assertNull(first.transact(write.formatted(2)).findValue("error"));
+            first.call("monitor_cancel", Json.of("['m']")).expectResult();
+            first.takeNotifications();
+
+            JsonNode blocked = first.request("transact", Json.of("['D',{'op':'wait','table':'T','where':[['n','==',3]],'columns':['n'],'until':'!=','rows':[]},"
+                    + "{'op':'assert','lock':'l'},{'op':'insert','table':'T','row':{'n':0}}]"));
+            first.call("echo", Json.array());
+            if (!second.call("steal", lock).expectResult().get("locked").asBoolean()) {
+                assertNotified(second, "locked");
+            }
+            assertNotified(first, "stolen");
+            assertNull(second.transact(write.formatted(3)).findValue("error"));
+            assertEquals("canceled", first.reply(blocked).error().asText());
+
+            direct.call("steal", lock).expectResult();
+            assertNotified(second, "stolen");
+            direct.call("unlock", lock).expectResult();
+            assertNotified(first, "locked");
+            source.kill();
+            assertNotified(first, "stolen");
+            source.start();
+            assertNotified(first, "locked");
+            assertNull(first.transact(write.formatted(4)).findValue("error"));
+        }
+        assertEquals(4, rows(source).size());
+    }
+
+    private static void assertNotified(JsonRpcClient client, String... methods) {
+        for (String method : methods) {
+            assertEquals(method, client.notification(LIMIT).get("method").asText());
+        }
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PipelinedDifferentialTest {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String DATABASE = "db";
-    private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.transactions", 600);
+    private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.pipelined", 600);
 
     @TempDir
     Path directory;

@@ -71,6 +71,7 @@ class FollowerRandomTest {
                     case Effect.Began() -> following = true;
                     case Effect.Ended() -> following = false;
                     case Effect.Answered answered -> assertTrue(answered.id() > 0);
+                    case Effect.LockChanged changed -> throw new AssertionError("no lock was requested: " + changed);
                     case Effect.ConnectedChanged changed -> assertTrue(changed.connected() || !following);
                 }
             }

@@ -463,11 +463,6 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         return host == null ? CompletableFuture.failedFuture(new IOException("no such database")) : host.answer(from, message);
     }
 
-    /** The forwarding database whose name sorts first. */
-    public Optional<SharedLocks.Decider> lockDecider() {
-        return lockDeciders().findFirst();
-    }
-
     /** The forwarding databases, in the order of their names. */
     public Stream<SharedLocks.Decider> lockDeciders() {
         return forwardings.values().stream().filter(PairForwarding::decidesLocks).map(SharedLocks.Decider.class::cast);

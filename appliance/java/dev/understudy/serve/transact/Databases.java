@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,16 @@ public final class Databases {
     /** All databases in the order of their names. */
     public Collection<ServedDatabase> all() {
         return served.byName.values();
+    }
+
+    /**
+     * A condition that holds until the cluster members with uncommitted entries have advanced their indexes. A client may have seen those entries on a leader
+     * that has just died, and would refuse this server in the meantime.
+     */
+    public BooleanSupplier whileIndexIsDue() {
+        Map<ServiceModel, OptionalLong> indexes = all().stream().map(ServedDatabase::model).filter(model -> model.lagEntries() >= 0 && model.isCatchingUp())
+                .collect(Collectors.toMap(model -> model, ServiceModel::index));
+        return () -> indexes.keySet().stream().anyMatch(model -> model.isConnected() && model.isCatchingUp() && model.index().equals(indexes.get(model)));
     }
 
     /** Null unless the server has only relays. Only the first one requests locks: two that have the same source would wait for each other. */

@@ -32,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,8 @@ final class SessionMonitors {
         private boolean hasContents;
         private boolean isEnded;
         private long chargedBytes;
+        /** Delays the start of a monitor of {@code _Server}. */
+        private BooleanSupplier isIndexDue = () -> false;
 
         Watch(ServedDatabase database, Monitor monitor) {
             this.database = database;
@@ -206,6 +209,9 @@ final class SessionMonitors {
     private void opened(JsonRpcMessage request, Watch watch) {
         watches.put(new MessageId(watch.monitor.id()), watch);
         charge(watch);
+        if (watch.database.isReserved()) {
+            watch.isIndexDue = all.means().databases().whileIndexIsDue();
+        }
         if (!leaveStaleCopy()) {
             beginWhenCaughtUp(request, watch, 0);
         }
@@ -234,8 +240,8 @@ final class SessionMonitors {
         if (closed) {
             abandon(watch);
             return;
-        } else if (waitedMs < CATCH_UP_LIMIT_MS && (watch.database.model().isCatchingUp() || watch.database.monitors().awaitsHistory())
-                && watch.monitor.asksSinceUnknown()) {
+        } else if (waitedMs < CATCH_UP_LIMIT_MS && (watch.isIndexDue.getAsBoolean()
+                || (watch.database.model().isCatchingUp() || watch.database.monitors().awaitsHistory()) && watch.monitor.asksSinceUnknown())) {
             connection.executeIn(CATCH_UP_POLL_MS, () -> output.onLoop(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
             return;
         }

@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
  * may lack something that it has promised. A directory of release 1.0.0 has no such file, and is trusted. Thread-safe.
  */
 final class DirectoryProof {
+    static final String FILE = "birthmark";
+
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final Path file;
@@ -23,7 +25,7 @@ final class DirectoryProof {
 
     /** Call before the log is opened, which creates a missing mark. */
     DirectoryProof(MemberSettings settings) throws IOException {
-        this.file = settings.groupDirectory().resolve("birthmark");
+        this.file = settings.groupDirectory().resolve(FILE);
         this.mark = settings.groupDirectory().resolve(SyncedMark.FILE);
         boolean isRecorded = Files.exists(file);
         this.isProven = !settings.wasMember()

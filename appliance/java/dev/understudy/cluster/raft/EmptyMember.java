@@ -19,7 +19,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
-/** Stands in for a voter that has no log yet. It tells the other voters so, and refuses everything else: it must not vote or confirm entries. */
+/** Stands in for a voter that has no log yet. It tells the other voters so, abstains in elections, and confirms no entries. */
 public final class EmptyMember implements AutoCloseable {
     private final Network.Listener port;
     private final Set<ByteString> askers = ConcurrentHashMap.newKeySet();

@@ -105,9 +105,9 @@ final class UnprovenVotes {
             Verdict verdict = id.equals(self) ? Verdict.AGREES : await(id, request);
             if (verdict == Verdict.SILENT) {
                 obstacles.failed(self, "server " + Member.shortName(storage.isProven() ? granting : self) + " may be running on an old copy of its files"
-                        + ", so an election needs all voters, but " + Member.shortName(id) + " does not answer; start it"
-                        + (member.settings().kind() == LogKind.REGISTERS ? ", with an empty vote directory if that is lost"
-                                : "; if it is gone for good, see recover-cluster in ovsdb-tool(1)"));
+                        + ", so an election needs all voters, but " + Member.shortName(id) + " casts no vote; check that it runs and is reachable"
+                        + (member.settings().kind() == LogKind.REGISTERS ? "; if its files are lost, start it with an empty vote directory"
+                                : "; if it or its file is lost, see recover-cluster in ovsdb-tool(1)"));
             }
             if (verdict != Verdict.AGREES) {
                 return false;

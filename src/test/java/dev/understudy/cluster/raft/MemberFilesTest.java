@@ -117,9 +117,10 @@ class MemberFilesTest {
         }
     }
 
+    /** The copy passes for the original. */
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
+            for (Path file : files.filter(path -> !path.endsWith(DirectoryProof.FILE)).toList()) {
                 Files.copy(file, to.resolve(from.relativize(file).toString()));
             }
         }
@@ -205,11 +206,13 @@ class MemberFilesTest {
         return true;
     }
 
-    /** Starts the damaged member and one that may know less; returns what became of it. */
+    /** Starts the damaged member and one that may know less; returns what became of it. Without its mark, the member also needs the third one. */
     private String start(Path place, Path file) throws IOException {
         Numbers[] told = {new Numbers(), new Numbers()};
-        try (Member first = member(place, 0, true, told[0]); Member second = member(place, 2, true, told[1])) {
-            write(new Member[] {first, second}, told, 31, 31);
+        boolean needsAll = file.endsWith(SyncedMark.FILE) && Files.notExists(place.resolve("m0").resolve(file));
+        try (Member first = member(place, 0, true, told[0]); Member second = member(place, 2, true, told[1]);
+                Member third = needsAll ? member(place, 1, true, new Numbers()) : null) {
+            write(needsAll ? new Member[] {first, second, third} : new Member[] {first, second}, told, 31, 31);
             for (Numbers one : told) {
                 assertEquals(32, one.told.size(), file + ": " + one.told);
             }
@@ -244,7 +247,7 @@ class MemberFilesTest {
         prepare(now, yesterday);
         List<Path> files;
         try (Stream<Path> all = Files.walk(now.resolve("m0"))) {
-            files = all.map(now.resolve("m0")::relativize).filter(file -> file.getNameCount() > 1).sorted().toList();
+            files = all.map(now.resolve("m0")::relativize).filter(file -> file.getNameCount() > 1 && !file.endsWith(DirectoryProof.FILE)).sorted().toList();
         }
         List<String> table = new ArrayList<>();
         List<String> lost = new ArrayList<>();

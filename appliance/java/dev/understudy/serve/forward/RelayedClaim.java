@@ -73,9 +73,12 @@ public final class RelayedClaim implements Claim {
             client.afterUpdates(action);
         }
 
+        /** This is repeated whenever a waiter leaves the line. A new request would release the lock at the source. */
         @Override
         public void locked() {
-            ask();
+            if (request == null) {
+                ask();
+            }
         }
 
         @Override

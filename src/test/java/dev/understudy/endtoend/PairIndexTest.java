@@ -110,7 +110,12 @@ class PairIndexTest {
 
     private static long index(Member member) throws IOException {
         try (JsonRpcClient client = JsonRpcClient.connect(member.socket())) {
-            JsonNode index = client.transact("['_Server',{'op':'select','table':'Database','where':[['name','==','" + NAME + "']]}]").at("/0/rows/0/index");
+            JsonRpcClient.Reply reply = client.replyUnlessClosed(
+                    client.request("transact", Json.of("['_Server',{'op':'select','table':'Database','where':[['name','==','" + NAME + "']]}]")));
+            if (reply == null) { // A conversion disconnects clients.
+                return index(member);
+            }
+            JsonNode index = reply.expectResult().at("/0/rows/0/index");
             return index.isNumber() ? index.asLong() : NONE;
         }
     }

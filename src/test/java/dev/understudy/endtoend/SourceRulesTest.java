@@ -53,7 +53,7 @@ class SourceRulesTest {
     void anotherClusterACutOffMemberAndAStaleMemberAreLeft() throws Exception {
         Path empty = DatabaseFile.create(ServerKind.PEER, directory, "empty", SCHEMA);
         tool("create-cluster", file("foreign"), empty.toString(), raft("foreign"));
-        tool("create-cluster", file("a"), empty.toString(), raft("a"));
+        tool("--election-timer=3000", "create-cluster", file("a"), empty.toString(), raft("a"));
         for (String name : List.of("b", "c")) {
             tool("join-cluster", file(name), "D", raft(name), raft("a"));
         }
@@ -126,6 +126,7 @@ class SourceRulesTest {
 
     /** Repeats a write that an election has interrupted. The unique index refuses it if it has committed already. */
     private static void write(ServerProcess server, String operations, List<String> expected) {
+        Waiting.until(LIMIT, () -> server.serves("D"), server::tail);
         Waiting.until(LIMIT, () -> {
             try (JsonRpcClient client = server.connect()) {
                 client.transact("['D'," + operations + "]");

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,6 +31,7 @@ final class ForwardedTransactions {
     private static final long WINDOW_NS = 25_000_000;
 
     private final LongSupplier requestIds;
+    private final LongSupplier clockMs;
     private final FairQueue<PendingTransaction> unsent = new FairQueue<>();
     private final UnansweredTransactions unanswered = new UnansweredTransactions();
     /** By the id of the request whose reply shows that the source has done that work. */
@@ -37,12 +39,14 @@ final class ForwardedTransactions {
     private long unansweredNs;
     /** Where to send, or null while no source is followed. */
     private volatile Connection source;
+    private long lostAtMs = Long.MIN_VALUE;
     /** The client that was last named to the source. */
     private String origin = "";
     private Principal principal = Principal.ADMINISTRATOR;
 
-    ForwardedTransactions(LongSupplier requestIds) {
+    ForwardedTransactions(LongSupplier requestIds, LongSupplier clockMs) {
         this.requestIds = requestIds;
+        this.clockMs = clockMs;
     }
 
     boolean hasSource() {
@@ -51,6 +55,10 @@ final class ForwardedTransactions {
 
     /** Takes a transaction over, and sends it in its turn. */
     synchronized void forward(PendingTransaction transaction) {
+        if (source == null && TimeUnit.NANOSECONDS.toMillis(transaction.startNs()) <= lostAtMs) {
+            // It arrived while there was a source, so its client's reads are waiting for it.
+            transaction.client().blocked(transaction);
+        }
         unsent.add(transaction.client(), transaction);
         send();
     }
@@ -118,9 +126,7 @@ final class ForwardedTransactions {
         if (source != connection) {
             return;
         }
-        while (unsent.size() > 0) {
-            send(requestIds.getAsLong(), takeUnsent());
-        }
+        takeAllUnsent().forEach(transaction -> send(requestIds.getAsLong(), transaction));
         for (PendingTransaction transaction : unanswered.upTo(Long.MAX_VALUE)) {
             if (transaction.isBlocked() && OperationSurvey.asserts(transaction.params(), lock)) {
                 sendCancel(unanswered.numberOf(transaction));
@@ -149,7 +155,17 @@ final class ForwardedTransactions {
         source = null;
         unansweredNs = 0;
         costsNs.clear();
+        lostAtMs = clockMs.getAsLong();
+        takeAllUnsent().forEach(this::forward);
         return unanswered.takeAll();
+    }
+
+    private List<PendingTransaction> takeAllUnsent() {
+        List<PendingTransaction> all = new ArrayList<>();
+        while (unsent.size() > 0) {
+            all.add(takeUnsent());
+        }
+        return all;
     }
 
     /** Takes out the transaction that was sent under an id; null when there is none any more. */
@@ -172,9 +188,7 @@ final class ForwardedTransactions {
     /** Forgets all transactions; returns them. */
     synchronized List<PendingTransaction> withdrawAll() {
         List<PendingTransaction> all = new ArrayList<>(end());
-        while (unsent.size() > 0) {
-            all.add(takeUnsent());
-        }
+        all.addAll(takeAllUnsent());
         return all;
     }
 

@@ -57,7 +57,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         this.owner = owner;
         this.means = means;
         AtomicLong requestIds = new AtomicLong();
-        this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
+        this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet, means.clockMs());
         this.locks = new ForwardedLocks(requestIds::incrementAndGet, forwarding, action -> model.execute(action, null));
         this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
         this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this, SourceLink.NO_GREETING);

@@ -104,8 +104,9 @@ final class MemberChanges {
     private boolean carryOutInTurn(MemberChange change) throws IOException {
         turn.lock();
         try {
-            // The changes before it may have left fewer members.
-            String refusal = refusal(change);
+            // The changes before it may have left fewer members. One without effect needs no second test entry, which a slow disk would answer too late.
+            MemberSet present = leader.members();
+            String refusal = change.applyTo(present).equals(present) ? null : refusal(change);
             MemberSet next = change.applyTo(leader.members());
             if (refusal != null) {
                 LOG.warn("{}: refused to change the cluster membership: {}; to list the members, run: understudy status", database, refusal);

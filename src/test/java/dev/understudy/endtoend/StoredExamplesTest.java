@@ -218,12 +218,14 @@ class StoredExamplesTest {
         Files.write(directory.resolve("cluster/.1.db.converted.tmp"), Arrays.copyOf(converted, converted.length / 2));
         Files.write(directory.resolve("cluster/2.db"), converted);
         Program.of("find", "cluster/2.db.raft", "-name", "snapshot*", "-delete").in(directory).output();
-        try (ServerProcess one = serve("c1", "cluster/1.db"); ServerProcess two = serve("c2", "cluster/2.db")) {
-            for (ServerProcess member : List.of(one, two)) {
+        // The second member has no hint yet, so the election needs all three.
+        try (ServerProcess one = serve("c1", "cluster/1.db"); ServerProcess two = serve("c2", "cluster/2.db");
+                ServerProcess three = serve("c3", "cluster/3.db")) {
+            for (ServerProcess member : List.of(one, two, three)) {
                 awaitActors(member, Set.of("first", "member 2", "member 3", "last"));
             }
         }
-        assertEquals("1.db\n2.db\n3.db\n3.db.raft\n", Program.of("ls", "cluster").in(directory).output());
+        assertEquals("1.db\n2.db\n3.db\n", Program.of("ls", "cluster").in(directory).output());
         assertFalse(Files.exists(directory.resolve("cluster/.1.db.converted.tmp")));
     }
 

@@ -47,6 +47,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     private volatile Relay model;
     private volatile boolean connected;
     private volatile String source = "";
+    private volatile String refusal;
     /** Whether the contents are not what the source thinks they are; used on the writer. */
     private boolean broken;
     /** Whether it is not served any more; used on the writer. */
@@ -87,6 +88,16 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         return source;
     }
 
+    /** Why a server of the source was last left or refused; null if one has been followed since. Any thread. */
+    String refusal() {
+        return refusal;
+    }
+
+    @Override
+    public void givenUp(String why) {
+        refusal = why;
+    }
+
     @Override
     public Map<String, Channel> others() {
         return Map.of("source " + source, questions);
@@ -107,6 +118,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
 
     @Override
     public void refused(String connection, String why) {
+        givenUp(why);
         LOG.error("{}: {} cannot be followed: {}", served.name(), connection, why);
     }
 
@@ -116,6 +128,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
             case Effect.Install install -> install(install);
             case Effect.Apply apply -> apply(apply, connection);
             case Effect.Began() -> {
+                refusal = null;
                 questions.setSource(connection);
                 forwarding.begin(connection);
                 model.execute(() -> locks.begin(connection), null);

@@ -52,6 +52,12 @@ public final class Relays implements AutoCloseable {
         return host == null ? null : host.source();
     }
 
+    /** As {@link RelayHost#refusal}; also null when a database is no relay. */
+    public String refusal(String name) {
+        RelayHost host = hosts.get(name);
+        return host == null ? null : host.refusal();
+    }
+
     /** Null when a database is no relay. */
     public Copies copies(String name) {
         return hosts.get(name);

@@ -92,8 +92,9 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
      *
      * @param source where that is
      * @param isAvailable whether there is anything to hand on
+     * @param refusal why the relay did not accept the last server that it reached; or null
      */
-    public record Relay(String source, boolean isAvailable, boolean isConnected) implements Part {}
+    public record Relay(String source, boolean isAvailable, boolean isConnected, String refusal) implements Part {}
 
     /**
      * The file of a copy.

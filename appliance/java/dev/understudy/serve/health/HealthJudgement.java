@@ -443,10 +443,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
         boolean relay(HealthFacts.Relay relay) {
             Remedy remedy = Remedy.of("the relay keeps retrying").then(connectionTest(relay.source()));
+            String source = relay.source() + (relay.refusal() == null ? "" : " (" + relay.refusal() + ")");
             if (!relay.isAvailable()) {
-                add(FindingCode.RELAY_DISCONNECTED, Health.BROKEN, "this relay has not received the database yet from " + relay.source(), remedy);
+                add(FindingCode.RELAY_DISCONNECTED, Health.BROKEN, "this relay has not received the database yet from " + source, remedy);
             } else if (!relay.isConnected()) {
-                add(FindingCode.RELAY_DISCONNECTED, Health.DEGRADED, "not connected to " + relay.source() + ": clients may read stale data, and cannot write",
+                add(FindingCode.RELAY_DISCONNECTED, Health.DEGRADED, "not connected to " + source + ": clients may read stale data, and cannot write",
                         remedy);
             }
             return relay.isConnected();

@@ -179,7 +179,7 @@ final class HealthWatch implements AutoCloseable {
                     sources.clusters().gone(name), state.voters());
         }
         String source = sources.relays().source(name);
-        return source == null ? null : new HealthFacts.Relay(source, model.isAvailable(), model.isConnected());
+        return source == null ? null : new HealthFacts.Relay(source, model.isAvailable(), model.isConnected(), sources.relays().refusal(name));
     }
 
     private HealthJudgement dated(String database, HealthJudgement judgement) {

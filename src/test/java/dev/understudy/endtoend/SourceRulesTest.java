@@ -68,7 +68,7 @@ class SourceRulesTest {
         link("one", peer("foreign"));
         List<ServerProcess> copies = List.of(start(ServerProcess.plan(ServerKind.OURS, directory).name("relay").option("relay:D:" + remotes)),
                 start(ServerProcess.plan(ServerKind.OURS, directory).name("replica").database(Path.of(file("replica"))).option("--sync-from=" + remotes)));
-        copies.forEach(copy -> awaitLog(copy, "is not in cluster"));
+        copies.forEach(copy -> Waiting.until(LIMIT, () -> Servers.control(copy, "understudy/status").contains("is not in cluster"), copy::tail));
 
         ServerProcess cutOff = members.stream().filter(member -> Servers.control(member, "cluster/status", "D").contains("Role: follower")).findFirst()
                 .orElseThrow();

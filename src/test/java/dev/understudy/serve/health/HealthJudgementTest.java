@@ -334,7 +334,7 @@ class HealthJudgementTest {
     }
 
     private static HealthJudgement relay(boolean isAvailable, boolean isConnected) {
-        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Relay("tcp:192.0.2.1:6642", isAvailable, isConnected), HealthFacts.Disk.HEALTHY,
+        return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Relay("tcp:192.0.2.1:6642", isAvailable, isConnected, null), HealthFacts.Disk.HEALTHY,
                 List.of(), true,
                 HealthFacts.Audit.CLEAN, HealthFacts.Memory.AMPLE, List.of()));
     }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param status returns null when this server is no member
  */
 record ClusterForwarding(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, SharedLocks locks,
-        BooleanSupplier servesAsLeader, Supplier<MemberStatus> status)
+        LeaderPosition position, BooleanSupplier servesAsLeader, Supplier<MemberStatus> status)
         implements SharedLocks.Decider, OutgoingTransactions.Route, IncomingTransactions.Leadership {
     @Override
     public String id() {
@@ -101,6 +101,11 @@ record ClusterForwarding(ClusterIdentity self, ClusterWriter writer, CommitProgr
         MemberStatus now = status.get();
         return now == null || now.members().stream()
                 .anyMatch(member -> (member.isConnected() || member.matchIndex() >= 0) && !member.id().equals(id()) && !hasReported.test(member.id()));
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp() {
+        return position.reach(0);
     }
 
     @Override

@@ -114,7 +114,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
         this.availability = new ClusterAvailability(self, writer, progress, supervisor, membership::hasJoined, locks, electionTimer, owner, execution.timer());
         this.contacts = new ClusterContacts(self, supervisor, membership, electionTimer, availability::leads, execution.clockMs(), execution.timer());
-        this.forwarding = new ClusterForwarding(self, writer, progress, supervisor, locks, availability::leads, contacts::status);
+        this.forwarding = new ClusterForwarding(self, writer, progress, supervisor, locks, leaderPosition(), availability::leads, contacts::status);
         this.outgoing = new OutgoingTransactions(forwarding, forwarding);
         this.incoming = new IncomingTransactions(forwarding, forwarding);
         this.compaction = new ClusterCompaction(writer, supervisor, availability::isAvailable, means.onCompacted());
@@ -190,6 +190,10 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     boolean leads() {
         return availability.leads();
+    }
+
+    LeaderPosition leaderPosition() {
+        return new LeaderPosition(writer, progress, supervisor, availability);
     }
 
     SharedLocks.Decider lockDecider() {
@@ -287,11 +291,18 @@ final class ClusterHost implements LogListener, AutoCloseable {
             served().model().withSnapshot(present::complete, null);
             Changes changes = DatabaseReplacement.ready(present.join(), next.database());
             ChangeDigest digest = ChangeDigest.of(changes);
-            writer.run(() -> copy.replace(next, term, index, () -> copy.show(changes, digest)));
+            replace(next, term, index, () -> copy.show(changes, digest));
         } else {
-            writer.run(() -> copy.replace(next, term, index, () -> serve(next)));
+            replace(next, term, index, () -> serve(next));
         }
         writer.run(() -> termPassed(index));
+    }
+
+    private void replace(LoggedDatabase next, long term, long index, Runnable show) {
+        writer.run(() -> {
+            availability.passed(index); // Before clients can see the snapshot.
+            copy.replace(next, term, index, show);
+        });
     }
 
     /** What was proposed before and is not in the log now will never be. */
@@ -314,8 +325,8 @@ final class ClusterHost implements LogListener, AutoCloseable {
         boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion || entry instanceof Entry.Imported;
         writer.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);
+            availability.passed(index); // Before clients can see the entry.
             guarded(() -> copy.committed(term, index, entry));
-            availability.passed(index);
         });
     }
 
@@ -395,8 +406,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
                 incoming.cancel(reader);
                 return ClusterMessage.YES;
             });
-            case POSITION -> onWriter(() -> !progress.leads() || !availability.isAvailable() ? ClusterMessage.NO
-                    : Long.toString(progress.committed().index()).getBytes(StandardCharsets.US_ASCII));
+            case POSITION -> leaderPosition().answer(reader);
             case CONVERT -> conversion.convert(SchemaReader.read(reader), ForwardMessage.extra(text, ClusterConversion.TRIED_AT));
             case GREETING -> CompletableFuture.completedFuture(contacts.answer(reader));
             case LOCKS -> CompletableFuture.completedFuture(locks.take(forwarding, reader));

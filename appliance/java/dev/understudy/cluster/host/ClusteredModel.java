@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -80,6 +81,12 @@ final class ClusteredModel implements ServiceModel {
         return !isLeader() && member != null && member.hasUndelivered();
     }
 
+    /** Without a leader, reads do not wait for the writes before them. */
+    @Override
+    public boolean mayForward() {
+        return !isLeader() && isConnected();
+    }
+
     @Override
     public boolean isLeader() {
         return parts.availability().leads();
@@ -127,7 +134,12 @@ final class ClusteredModel implements ServiceModel {
 
     @Override
     public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, Consumer<ServedDatabase> installed) {
-        return parts.conversion().convert(expected, next, installed);
+        return convert(expected, next, () -> false, installed);
+    }
+
+    @Override
+    public CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema next, BooleanSupplier hasLeft, Consumer<ServedDatabase> installed) {
+        return parts.conversion().convert(expected, next, hasLeft, installed);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.understudy.relay.host;
 
+import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.Connection;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,23 +31,34 @@ final class ForwardedTransactions {
     private static final long WINDOW_NS = 25_000_000;
 
     private final LongSupplier requestIds;
+    private final LongSupplier clockMs;
     private final FairQueue<PendingTransaction> unsent = new FairQueue<>();
     private final UnansweredTransactions unanswered = new UnansweredTransactions();
     /** By the id of the request whose reply shows that the source has done that work. */
     private final Map<Long, Long> costsNs = new HashMap<>();
     private long unansweredNs;
     /** Where to send, or null while no source is followed. */
-    private Connection source;
+    private volatile Connection source;
+    private long lostAtMs = Long.MIN_VALUE;
     /** The client that was last named to the source. */
     private String origin = "";
     private Principal principal = Principal.ADMINISTRATOR;
 
-    ForwardedTransactions(LongSupplier requestIds) {
+    ForwardedTransactions(LongSupplier requestIds, LongSupplier clockMs) {
         this.requestIds = requestIds;
+        this.clockMs = clockMs;
+    }
+
+    boolean hasSource() {
+        return source != null;
     }
 
     /** Takes a transaction over, and sends it in its turn. */
     synchronized void forward(PendingTransaction transaction) {
+        if (source == null && TimeUnit.NANOSECONDS.toMillis(transaction.startNs()) <= lostAtMs) {
+            // It arrived while there was a source, so its client's reads are waiting for it.
+            transaction.client().blocked(transaction);
+        }
         unsent.add(transaction.client(), transaction);
         send();
     }
@@ -105,6 +118,30 @@ final class ForwardedTransactions {
         return id;
     }
 
+    /**
+     * Sends a request about a lock, unless its connection has ended. The transactions of the lock's former holder must not run when the relay holds it for
+     * another client, so all that are queued go first, and those that assert it and may be waiting at the source are canceled.
+     */
+    synchronized void sendForLock(Connection connection, String lock, JsonWriter request) {
+        if (source != connection) {
+            return;
+        }
+        takeAllUnsent().forEach(transaction -> send(requestIds.getAsLong(), transaction));
+        for (PendingTransaction transaction : unanswered.upTo(Long.MAX_VALUE)) {
+            if (transaction.isBlocked() && OperationSurvey.asserts(transaction.params(), lock)) {
+                sendCancel(unanswered.numberOf(transaction));
+            }
+        }
+        source.sendCopy(request);
+    }
+
+    private void sendCancel(long id) {
+        JsonWriter writer = new JsonWriter();
+        JsonRpcWriter.beginNotification(writer, "cancel");
+        JsonRpcWriter.endNotification(writer.beginArray().value(id).endArray());
+        source.sendCopy(writer);
+    }
+
     /** From now on the source is there: sends what waits for it. */
     synchronized void begin(Connection connection) {
         source = connection;
@@ -118,7 +155,17 @@ final class ForwardedTransactions {
         source = null;
         unansweredNs = 0;
         costsNs.clear();
+        lostAtMs = clockMs.getAsLong();
+        takeAllUnsent().forEach(this::forward);
         return unanswered.takeAll();
+    }
+
+    private List<PendingTransaction> takeAllUnsent() {
+        List<PendingTransaction> all = new ArrayList<>();
+        while (unsent.size() > 0) {
+            all.add(takeUnsent());
+        }
+        return all;
     }
 
     /** Takes out the transaction that was sent under an id; null when there is none any more. */
@@ -133,10 +180,7 @@ final class ForwardedTransactions {
     synchronized boolean withdraw(PendingTransaction transaction) {
         Long id = unanswered.numberOf(transaction);
         if (id != null && transaction.isBlocked()) {
-            JsonWriter writer = new JsonWriter();
-            JsonRpcWriter.beginNotification(writer, "cancel");
-            JsonRpcWriter.endNotification(writer.beginArray().value(id.longValue()).endArray());
-            source.sendCopy(writer);
+            sendCancel(id);
         }
         return id != null ? unanswered.take(id) != null : unsent.remove(transaction.client(), transaction);
     }
@@ -144,9 +188,7 @@ final class ForwardedTransactions {
     /** Forgets all transactions; returns them. */
     synchronized List<PendingTransaction> withdrawAll() {
         List<PendingTransaction> all = new ArrayList<>(end());
-        while (unsent.size() > 0) {
-            all.add(takeUnsent());
-        }
+        all.addAll(takeAllUnsent());
         return all;
     }
 

@@ -7,6 +7,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.transact.CommitListener;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.Journal;
+import dev.understudy.serve.transact.LockSource;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -18,25 +19,27 @@ import java.util.function.Consumer;
 
 /**
  * A copy of a database that another server has (ovsdb(7), "Relay"). Reads and monitors are served from the copy. A transaction that may change
- * something is executed here too, which tells what is wrong with it without a way to the source; when nothing is, that is undone and the source
- * is asked to execute it.
+ * something is only {@linkplain dev.understudy.data.engine.TransactRequest#screen screened} here, because the copy may lag; the source decides it.
  */
 final class Relay implements ServiceModel {
     private final DatabaseSchema schema;
     private final boolean available;
     private final BooleanSupplier connected;
     private final ForwardedTransactions forwarding;
+    private final LockSource locks;
     private final Execution execution;
 
     /**
      * @param available whether this holds what the source has, rather than the place of it until that is known
      * @param connected whether the source was followed lately
      */
-    Relay(Database database, boolean available, BooleanSupplier connected, ForwardedTransactions forwarding, CommitListener listener, Execution.Means means) {
+    Relay(Database database, boolean available, BooleanSupplier connected, ForwardedTransactions forwarding, LockSource locks, CommitListener listener,
+            Execution.Means means) {
         this.schema = database.schema();
         this.available = available;
         this.connected = connected;
         this.forwarding = forwarding;
+        this.locks = locks;
         this.execution = new Execution(database, new Journal.InMemory(new RandomUuids()), listener, false, false, means, forwarding::forward);
     }
 
@@ -63,6 +66,17 @@ final class Relay implements ServiceModel {
     @Override
     public boolean isLeader() {
         return false;
+    }
+
+    /** While the source is unreachable, reads do not wait for the writes before them. */
+    @Override
+    public boolean mayForward() {
+        return forwarding.hasSource();
+    }
+
+    @Override
+    public LockSource lockSource() {
+        return locks;
     }
 
     @Override

@@ -39,6 +39,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     private final Execution.Means means;
     private final SourceLink link;
     private final ForwardedTransactions forwarding;
+    private final ForwardedLocks locks;
     private final SourceQuestions questions;
     /** For ids of transactions whose source gives none. Used on the writer. */
     private final UuidSource ids = new RandomUuids();
@@ -46,6 +47,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     private volatile Relay model;
     private volatile boolean connected;
     private volatile String source = "";
+    private volatile String refusal;
     /** Whether the contents are not what the source thinks they are; used on the writer. */
     private boolean broken;
     /** Whether it is not served any more; used on the writer. */
@@ -56,7 +58,8 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         this.owner = owner;
         this.means = means;
         AtomicLong requestIds = new AtomicLong();
-        this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet);
+        this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet, means.clockMs());
+        this.locks = new ForwardedLocks(requestIds::incrementAndGet, forwarding, action -> model.execute(action, null));
         this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
         this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this, SourceLink.NO_GREETING);
         serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
@@ -64,7 +67,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
 
     private void serve(Database database, boolean available, UuidAtom id) {
         ServedDatabase next = new ServedDatabase(database.schema(), History.ofRelay(id), means.budget());
-        model = new Relay(database, available, () -> connected, forwarding, next, means);
+        model = new Relay(database, available, () -> connected, forwarding, locks, next, means);
         next.serve(model);
         served = next;
     }
@@ -83,6 +86,16 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     /** The remotes of the source that it follows. Any thread. */
     String source() {
         return source;
+    }
+
+    /** Why a server of the source was last left or refused; null if one has been followed since. Any thread. */
+    String refusal() {
+        return refusal;
+    }
+
+    @Override
+    public void givenUp(String why) {
+        refusal = why;
     }
 
     @Override
@@ -105,6 +118,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
 
     @Override
     public void refused(String connection, String why) {
+        givenUp(why);
         LOG.error("{}: {} cannot be followed: {}", served.name(), connection, why);
     }
 
@@ -114,14 +128,18 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
             case Effect.Install install -> install(install);
             case Effect.Apply apply -> apply(apply, connection);
             case Effect.Began() -> {
+                refusal = null;
                 questions.setSource(connection);
                 forwarding.begin(connection);
+                model.execute(() -> locks.begin(connection), null);
             }
             case Effect.Ended() -> {
                 questions.setSource(null);
                 List<PendingTransaction> lost = forwarding.end();
                 model.execute(() -> lost.forEach(PendingTransaction::giveUp), null);
+                model.execute(locks::end, null);
             }
+            case Effect.LockChanged(String lock, boolean isHeld) -> model.execute(() -> locks.changed(lock, isHeld), null);
             case Effect.Answered(long id, JsonRpcMessage message) -> answer(id, message, connection);
             case Effect.ConnectedChanged(boolean now) -> {
                 connected = now;
@@ -136,6 +154,8 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         PendingTransaction transaction = forwarding.take(id);
         if (transaction != null) {
             model.execute(() -> ForwardedTransactions.answer(transaction, message), connection == null ? null : connection.loopExecutor());
+        } else {
+            model.execute(() -> locks.answered(id, message), null);
         }
     }
 

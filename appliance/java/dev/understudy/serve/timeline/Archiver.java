@@ -7,10 +7,12 @@ import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.ServiceModel;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.store.archive.Archive;
+import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchiveLimits;
 import dev.understudy.store.archive.ArchiveWriter;
 import dev.understudy.store.archive.Window;
@@ -60,12 +62,14 @@ public final class Archiver implements AutoCloseable {
     private static final long RESERVE_BYTES = 64 << 20;
     private static final int RESERVE_LIMIT_PERCENT = 20;
     private static final int RESERVE_COPIES = 2;
+    private static final String BEHIND = "this server is disconnected, catching up or busy, so its archive may lack the latest transactions";
     private static final Logger LOG = LoggerFactory.getLogger("archive");
 
     private final Path directory;
     private final Path file;
     private final ArchiveLimits limits;
     private final Account backlog;
+    private final Copies copies;
     private final BooleanSupplier isCurrent;
     private final ArchiveScrubber scrubber;
     private final Executor thread;
@@ -97,10 +101,11 @@ public final class Archiver implements AutoCloseable {
      * @param file the database's
      * @param isCurrent whether the server has what the other servers commit
      */
-    public Archiver(Path directory, Path file, ArchiveLimits limits, BooleanSupplier isCurrent, WorkerThreads threads) {
+    public Archiver(Path directory, Path file, ArchiveLimits limits, Copies copies, BooleanSupplier isCurrent, WorkerThreads threads) {
         this.directory = directory;
         this.file = file;
         this.limits = limits;
+        this.copies = copies;
         this.isCurrent = isCurrent;
         this.scrubber = new ArchiveScrubber(directory, threads.database("archive-scrub"));
         this.backlog = threads.budget().open();
@@ -155,13 +160,46 @@ public final class Archiver implements AutoCloseable {
                 .completeOnTimeout(false, FLUSH_LIMIT_MS, TimeUnit.MILLISECONDS).join();
         String trouble = trouble();
         return trouble != null ? trouble : !isDone ? "the archive is busy, and lacks the latest transactions"
-                : isLinked && wasCurrent ? null : "this server is disconnected, catching up or busy, so its archive may lack the latest transactions";
+                : isLinked && wasCurrent ? null : BEHIND;
+    }
+
+    /** The same, but first catches up with the leader, because a server notices only after seconds that it is cut off. A backup cannot do that. */
+    public String catchUpAndFlush(BooleanSupplier isAbandoned) {
+        boolean isBackup = sources.getLast().database().model().service() instanceof ClientService.Backup;
+        try {
+            if (!isBackup && isCurrent.getAsBoolean()) {
+                leader(isAbandoned).catchUp(0);
+            }
+        } catch (ArchiveException unconfirmed) {
+            return Objects.requireNonNullElse(flush(), BEHIND);
+        }
+        return flush();
+    }
+
+    private Leader leader(BooleanSupplier isAbandoned) {
+        return new Leader(copies, () -> sources.getLast().database(), isAbandoned);
     }
 
     /** The archive with all that is committed, and the database. It waits for the disk. */
     public Timeline timeline() {
         String lag = flush();
-        return new Timeline(Archive.open(directory), sources.getLast().database(), lag);
+        return new Timeline(Archive.open(directory), sources.getLast().database(), lag, null);
+    }
+
+    /**
+     * Carries out a command, as {@link Timeline#answer} does. Blocks.
+     *
+     * @param isAbandoned whether the operator has left; called on this thread. An undo or a restore then ends, and withdraws its transaction
+     */
+    public String answer(Request request, BooleanSupplier isAbandoned) {
+        if (!request.kind().writes()) {
+            return timeline().answer(request);
+        }
+        Leader leader = leader(isAbandoned);
+        // First, so that the archive has the leader's transactions when ids and times are looked up.
+        ServedDatabase database = leader.catchUp(0);
+        String lag = flush();
+        return new Timeline(Archive.open(directory), database, lag, leader).answer(request);
     }
 
     /** Reads every file. Returns what is damaged or missing. */

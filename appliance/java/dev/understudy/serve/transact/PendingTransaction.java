@@ -24,8 +24,8 @@ public final class PendingTransaction {
         /** The rights of the transaction that the client is submitting. */
         Principal principal();
 
-        /** The locks that it holds, by {@link Principal#lockKey}, with the numbers of its requests for them. */
-        default Map<String, Long> heldLocks() {
+        /** The locks that it holds, by {@link Principal#lockKey}, with the numbers of its requests for them in a database. */
+        default Map<String, Long> heldLocks(ServedDatabase database) {
             return Map.of();
         }
 
@@ -37,6 +37,11 @@ public final class PendingTransaction {
         /** Whether its transactions are withdrawn instead of executed. Called on the writer. */
         default boolean isGone() {
             return false;
+        }
+
+        /** Whether it has probably exited. Its transactions are then not kept for another leader, which could commit them over later work. Thread-safe. */
+        default boolean hasLeft() {
+            return isGone();
         }
 
         /** Counts time that was spent on one of its transactions. Any thread may call. */
@@ -88,6 +93,11 @@ public final class PendingTransaction {
         PERHAPS_FOR_ANOTHER_SERVER
     }
 
+    /** How the {@link #origin} of an operator's undo or restore begins. */
+    public static final String OPERATOR_ORIGIN = "socket=control";
+    /** Its request id, which reaches the leader unchanged. Release 1.0.0, which makes no reservations, uses 0. */
+    public static final int OPERATOR_ID = -1;
+
     /** A request longer than this is not executed on an I/O loop. */
     private static final int LONG_REQUEST_BYTES = 64 << 10;
 
@@ -131,6 +141,11 @@ public final class PendingTransaction {
     /** Who has requested this, for its record. */
     public String origin() {
         return origin == null ? client.origin() : origin;
+    }
+
+    /** Whether it may only run within a reservation; see {@link Execution#whenDecided}. */
+    boolean needsReservation() {
+        return request.text()[request.idFrom()] == '-' && origin().startsWith(OPERATOR_ORIGIN);
     }
 
     /** For a transaction that another server has forwarded. Call before submitting it. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -72,12 +73,12 @@ public interface ServiceModel {
         return null;
     }
 
-    /** How far this server has come in the history of its cluster or pair. Clients refuse a server that is behind one that they have used. */
+    /** How far this server has come in the history of its cluster or pair. It must cover a transaction before clients can see that. */
     default OptionalLong index() {
         return OptionalLong.empty();
     }
 
-    /** A client is about to read {@code _Server}: brings the index there up to date, if it is published late. */
+    /** For {@code _Server}: brings its indexes up to date before returning, without waking its other clients. */
     default void refreshIndex() {}
 
     /** How many entries of a cluster's log are committed, as far as known here, and not shown yet; -1 when there is none. */
@@ -95,9 +96,14 @@ public interface ServiceModel {
         return true;
     }
 
-    /** Whether this server of a pair forwards writes, or may be about to. */
+    /** Whether this server forwards writes, or may be about to. A client's reads then wait for its earlier writes. */
     default boolean mayForward() {
         return false;
+    }
+
+    /** Null unless this is a relay. */
+    default LockSource lockSource() {
+        return null;
     }
 
     /** Whether transactions that clients have seen at another server may arrive here in a moment. */
@@ -155,6 +161,11 @@ public interface ServiceModel {
     default CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, Consumer<ServedDatabase> installed) {
         return CompletableFuture.failedFuture(new OvsdbException(ErrorTag.NOT_ALLOWED,
                 "conversion is not allowed for read-only database " + expected.name()));
+    }
+
+    /** The same for a client. A model that would repeat the conversion for another leader does not, once the client has left. */
+    default CompletableFuture<Void> convert(ServedDatabase expected, DatabaseSchema schema, BooleanSupplier hasLeft, Consumer<ServedDatabase> installed) {
+        return convert(expected, schema, installed);
     }
 
     /**

@@ -32,6 +32,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +91,8 @@ final class SessionMonitors {
         private boolean hasContents;
         private boolean isEnded;
         private long chargedBytes;
+        /** Delays the start of a monitor of {@code _Server}. */
+        private BooleanSupplier isIndexDue = () -> false;
 
         Watch(ServedDatabase database, Monitor monitor) {
             this.database = database;
@@ -206,6 +209,9 @@ final class SessionMonitors {
     private void opened(JsonRpcMessage request, Watch watch) {
         watches.put(new MessageId(watch.monitor.id()), watch);
         charge(watch);
+        if (watch.database.isReserved()) {
+            watch.isIndexDue = all.means().databases().whileIndexIsDue();
+        }
         if (!leaveStaleCopy()) {
             beginWhenCaughtUp(request, watch, 0);
         }
@@ -234,8 +240,8 @@ final class SessionMonitors {
         if (closed) {
             abandon(watch);
             return;
-        } else if (waitedMs < CATCH_UP_LIMIT_MS && (watch.database.model().isCatchingUp() || watch.database.monitors().awaitsHistory())
-                && watch.monitor.asksSinceUnknown()) {
+        } else if (waitedMs < CATCH_UP_LIMIT_MS && (watch.isIndexDue.getAsBoolean()
+                || (watch.database.model().isCatchingUp() || watch.database.monitors().awaitsHistory()) && watch.monitor.asksSinceUnknown())) {
             connection.executeIn(CATCH_UP_POLL_MS, () -> output.onLoop(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
             return;
         }
@@ -273,6 +279,7 @@ final class SessionMonitors {
 
     /** @param next an update that must follow the reply at once, or null */
     private void reply(JsonRpcMessage request, Watch watch, boolean found, Update rows, Update next) {
+        sendIndex();
         if (closed) {
             abandon(watch);
             return;
@@ -481,6 +488,7 @@ final class SessionMonitors {
 
     /** Sends what is new, also to a client that has much to read already: what is sent next must not come before. */
     void flushAll() {
+        sendIndex();
         flush(true);
     }
 
@@ -495,7 +503,7 @@ final class SessionMonitors {
     }
 
     private void flush(Watch watch, boolean always) {
-        if (watch.audience == null || watch.isEnded || connection.account().isClosed()) {
+        if (!isLive(watch) || always && watch.database.isReserved()) {
             return;
         }
         Commit head = always ? watch.audience.advance() : watch.audience.place();
@@ -506,6 +514,24 @@ final class SessionMonitors {
             output.recharge();
         }
         charge(watch);
+    }
+
+    private boolean isLive(Watch watch) {
+        return watch.audience != null && !watch.isEnded && !connection.account().isClosed();
+    }
+
+    /**
+     * Brings the client's monitors of {@code _Server} up to date. This precedes all data, or the client might accept a server that lacks the data when it
+     * reconnects.
+     */
+    private void sendIndex() {
+        for (Iterator<Watch> all = watches.values().iterator(); !closed && all.hasNext(); ) {
+            Watch watch = all.next();
+            if (watch.database.isReserved() && isLive(watch)) {
+                watch.database.model().refreshIndex();
+                send(watch, watch.monitor.flushAlone());
+            }
+        }
     }
 
     /** Sends what a monitor has not told yet, up to a commit. */
@@ -528,6 +554,8 @@ final class SessionMonitors {
     private void send(Watch watch, Update update) {
         if (update == null) {
             return;
+        } else if (!watch.database.isReserved()) {
+            sendIndex();
         }
         UPDATES.increment();
         if (update.isEncoded() && update.sizeBytes() <= COPIED_UPDATE_BYTES) {

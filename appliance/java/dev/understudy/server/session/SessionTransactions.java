@@ -227,6 +227,11 @@ final class SessionTransactions implements PendingTransaction.Client {
     }
 
     @Override
+    public boolean hasLeft() {
+        return isGone || connection.hasEnded();
+    }
+
+    @Override
     public boolean holdsLock(String lock) {
         return locks.holds(lock);
     }
@@ -237,8 +242,8 @@ final class SessionTransactions implements PendingTransaction.Client {
     }
 
     @Override
-    public Map<String, Long> heldLocks() {
-        return locks.held();
+    public Map<String, Long> heldLocks(ServedDatabase database) {
+        return locks.held(database);
     }
 
     @Override

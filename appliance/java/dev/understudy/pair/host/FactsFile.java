@@ -40,8 +40,9 @@ public final class FactsFile {
      *
      * @param schema what identifies its schema ({@link dev.understudy.pair.peering.SchemaSum})
      * @param dateMs when, in ms since 1970; 0 when an earlier version wrote the file
+     * @param contents empty unless the server was active
      */
-    public record Stopped(Position position, String schema, long dateMs) {}
+    record Stopped(Position position, String schema, long dateMs, ColumnSums contents) {}
 
     /** Held while the file is written. Taken before this object's lock, which guards the fields. */
     private final Object saving = new Object();
@@ -123,16 +124,18 @@ public final class FactsFile {
         Position position = null;
         String sum = "";
         long dateMs = 0;
+        ColumnSums contents = ColumnSums.NONE;
         reader.beginObject();
         while (reader.nextMember()) {
             switch (reader.name()) {
+                case "contents" -> contents = ColumnSums.read(reader);
                 case "position" -> position = PositionText.read(reader);
                 case "schema" -> sum = reader.readString();
                 case "time" -> dateMs = reader.readLong();
                 default -> reader.skipValue();
             }
         }
-        stopped = position == null ? null : new Stopped(position, sum, dateMs);
+        stopped = position == null ? null : new Stopped(position, sum, dateMs, contents);
     }
 
     private void readHistory(JsonReader reader) {
@@ -199,7 +202,7 @@ public final class FactsFile {
     }
 
     /** How the database was when the server stopped; null when it did not stop in good order, or this was asked before. */
-    public synchronized Stopped takeStopped() {
+    synchronized Stopped takeStopped() {
         Stopped taken = stopped;
         stopped = null;
         return taken;
@@ -210,7 +213,7 @@ public final class FactsFile {
      *
      * @throws OvsdbException "I/O error" when that cannot be done
      */
-    public void save(Stopped now) {
+    void save(Stopped now) {
         synchronized (this) {
             stopped = now;
         }
@@ -371,7 +374,9 @@ public final class FactsFile {
         }
         if (stopped != null) {
             PositionText.write(writer.name("stopped").beginObject().name("position"), stopped.position());
-            writer.name("schema").value(stopped.schema()).name("time").value(stopped.dateMs()).endObject();
+            writer.name("schema").value(stopped.schema()).name("time").value(stopped.dateMs());
+            stopped.contents().write(writer.name("contents"));
+            writer.endObject();
         }
         writer.name("history").beginArray();
         for (RoleChange change : history) {

@@ -59,7 +59,8 @@ final class OfflineChange {
         Position last = stopped != null ? stopped.position() : facts.facts() == null ? null : facts.facts().committed();
         boolean isRestored = last != null && file.position().index() > 0 && file.position().index() < last.index();
         if (last != null && !file.position().lineage().equals(last.lineage()) && file.recordCount() == ANEW_RECORDS) {
-            isRestored = isRestored(path, stopped == null ? 0 : stopped.dateMs());
+            isRestored = isRestored(path, stopped == null ? 0 : stopped.dateMs())
+                    || stopped != null && stopped.contents().contradicts(ColumnSums.of(file.database().snapshot()));
             if (stopped != null || isRestored) {
                 place(file, facts, last, isRestored, dateMs);
             }
@@ -87,7 +88,9 @@ final class OfflineChange {
     static void remember(DatabaseFile file, FactsFile facts) {
         try {
             if (facts.facts() != null) {
-                facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis()));
+                boolean counts = facts.wasActive() && file.applied().equals(file.position());
+                facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis(),
+                        counts ? ColumnSums.of(file.database().snapshot()) : ColumnSums.NONE));
             }
         } catch (OvsdbException e) {
             LOG.warn("cannot save the shutdown position, so the next start may not recognize an offline compaction or conversion: {}"

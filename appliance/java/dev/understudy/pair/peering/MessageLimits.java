@@ -14,6 +14,8 @@ public final class MessageLimits {
     static final int SILENCE_MS = 4_000;
     /** When so much waits to be sent, that some of it gets away counts as a word, in bytes. */
     static final int SILENCE_QUEUE_BYTES = 64 << 10;
+    /** When this much of one connection's messages waits for the executor, the connection is not read. */
+    static final int BACKLOG_BYTES = 64 << 10;
     /** How many databases a hello names; one with more is refused. */
     static final int HELLO_DATABASES = 10_000;
     /** How many servers may be connected as followers; one more is refused. */

@@ -32,13 +32,21 @@ public final class PeerConnection implements PeerChannel, ConnectionHandler {
     public static ConnectionHandler greet(Peers peers, String database, Connection made, Function<Connection, ConnectionHandler> rowByRow,
             Consumer<String> trouble) {
         PeerConnection channel = new PeerConnection(made, rowByRow);
-        channel.link = peers.greet(database, channel, trouble);
+        channel.link = endIfClosed(peers.greet(database, channel, trouble), made);
         return channel;
     }
 
     /** As {@link Peers#accept}. */
     public static PeerLink accept(Peers peers, Connection accepted, JsonRpcMessage hello) {
-        return peers.accept(new PeerConnection(accepted, null), hello);
+        return endIfClosed(peers.accept(new PeerConnection(accepted, null), hello), accepted);
+    }
+
+    /** The handshake may have closed the connection before the caller had a link to tell. */
+    private static PeerLink endIfClosed(PeerLink link, Connection connection) {
+        if (connection.isClosed()) {
+            link.closed();
+        }
+        return link;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,8 @@ public final class PeerLink {
     private final SnapshotTransfers copies;
     private final Comparisons comparisons;
     private final PeerCalls calls;
+    /** The size of the messages that wait for the executor. */
+    private final AtomicLong backlogBytes = new AtomicLong();
     /** Who is there; null before the hello. */
     private volatile Hello hello;
     /** The fingerprint of the other side's key; null before the hello. */
@@ -324,7 +327,18 @@ public final class PeerLink {
 
     /** Submits a message that has arrived. Any thread may call. */
     public void deliver(JsonRpcMessage message) {
-        execute(() -> take(message));
+        int bytes = message.text().length;
+        boolean pauses = backlogBytes.getAndAdd(bytes) > MessageLimits.BACKLOG_BYTES;
+        if (pauses) {
+            connection.setPaused(true);
+        }
+        execute(() -> {
+            backlogBytes.addAndGet(-bytes);
+            take(message);
+            if (pauses && deferred == null) {
+                connection.setPaused(false);
+            }
+        });
     }
 
     /** Submits a task that is dropped if the connection has ended by then. Any thread may call. */

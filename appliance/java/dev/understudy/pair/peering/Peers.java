@@ -564,13 +564,14 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     @Override
     public void sendCopy(Participation from, ServerId to, Epoch epoch) {
-        from.copy().withReleased((position, moment) ->
-                withLink(from, to, link -> link.copies().send(from.database(), epoch, position, moment.snapshot())));
-    }
-
-    /** Submits an action on the connection that a participation uses to a server, if there is one by then. Any thread may call. */
-    private void withLink(Participation from, ServerId to, Consumer<PeerLink> action) {
-        executor.execute(() -> Optional.ofNullable(routes.link(from.database(), to)).ifPresent(action));
+        PeerLink link = routes.link(from.database(), to);
+        if (link != null) {
+            from.copy().withReleased((position, moment) -> link.execute(() -> {
+                if (routes.link(from.database(), to) == link) {
+                    link.copies().send(from.database(), epoch, position, moment.snapshot());
+                }
+            }));
+        }
     }
 
     /** Acts on the calling thread, because the participation saves the key next. */
@@ -584,7 +585,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     @Override
     public void disconnect(Participation from, ServerId server) {
-        withLink(from, server, link -> link.close(CloseReason.PROTOCOL_ERROR));
+        executor.execute(() -> Optional.ofNullable(routes.link(from.database(), server)).ifPresent(link -> link.close(CloseReason.PROTOCOL_ERROR)));
     }
 
     @Override

@@ -75,6 +75,11 @@ final class PromotingRole implements Role {
     private boolean isConfigured;
     /** Whether the server that was active last has answered this one's question, so that what it says next is current. */
     private boolean isAnswered;
+    /** The last question to the server that was active last, and when it was asked. */
+    private long question;
+    private long questionMs;
+    /** Whether that question has been answered. An answer to an earlier one may have been delayed while its server went on alone. */
+    private boolean isQuestionAnswered;
     /** Whether the server that was active last has told this one what the register says. */
     private boolean isTold;
     /** Whether no write is under way. */
@@ -178,13 +183,13 @@ final class PromotingRole implements Role {
                 if (!connected.containsAll(self.partners()) && !self.settings.beginning().isToldOfPartner()) {
                     self.add(new Effect.Seek(self.reached()));
                 }
-                connected.forEach(this::ask);
+                connected.forEach(peer -> ask(peer, nowMs));
             }
             case Phase.Hearing(ServerId active, Position end, long asked, long sinceMs) -> {
                 if (!connected.contains(active) && self.isWithoutNews()) {
                     self.add(new Effect.Seek(self.reached()));
                 }
-                connected.forEach(this::ask); // Anybody may know of a later epoch.
+                connected.forEach(peer -> ask(peer, nowMs)); // Anybody may know of a later epoch.
             }
             case Phase.Reading reading -> {
                 self.add(new Effect.ReadRegister());
@@ -246,7 +251,7 @@ final class PromotingRole implements Role {
             }
             case Event.Rejoin rejoin -> new FollowingRole(self, null, connected, nowMs).step(rejoin, nowMs);
             case Event.Connected(ServerId peer) -> {
-                ask(peer);
+                ask(peer, nowMs);
                 yield this;
             }
             default -> {
@@ -262,9 +267,12 @@ final class PromotingRole implements Role {
             case Event.Promote(boolean force, String why) when force -> {
                 return begin(self, connected, Warrant.FORCE, why, nowMs);
             }
-            case Event.Connected(ServerId peer) -> ask(peer);
+            case Event.Connected(ServerId peer) -> ask(peer, nowMs);
             case Event.Ended ended when knowsLastActive() -> enter(new Phase.Reading(), nowMs);
-            case Event.Received(ServerId from, Message.Common common) when from.equals(active) -> isAnswered = true;
+            case Event.Received(ServerId from, Message.Common common) when from.equals(active) -> {
+                isAnswered = true;
+                isQuestionAnswered |= common.question() == question;
+            }
             case Event.Received(ServerId from, Message.Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long upTo))
                     when from.equals(active) && before.equals(self.log.last()) -> self.add(new Effect.Append(entries));
             case Event.Received(ServerId from, Message.Held(Epoch epoch, Position end)) when from.equals(active) -> {
@@ -297,7 +305,7 @@ final class PromotingRole implements Role {
         } else if (self.register().isAfter(committed.register())) {
             return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced"
                     + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
-        } else if (committed.isSure() ? committed.index() <= last.index()
+        } else if (committed.isSure() ? committed.index() <= last.index() && isQuestionAnswered && nowMs - questionMs < self.timing.retryMs()
                 : self.hasCaughtUp() || hearing.end() != null && self.log.hasHad(hearing.end())) {
             isTold = true;
             self.learn(committed.register());
@@ -315,8 +323,14 @@ final class PromotingRole implements Role {
     }
 
     /** Asks as if to follow, which tells the other one in which epoch this server was active: it objects if it knows of a later one. */
-    private void ask(ServerId peer) {
-        self.send(peer, new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index()));
+    private void ask(ServerId peer, long nowMs) {
+        Message.Follow follow = new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index());
+        if (phase instanceof Phase.Hearing hearing && peer.equals(hearing.active())) {
+            question = follow.question();
+            questionMs = nowMs;
+            isQuestionAnswered = false;
+        }
+        self.send(peer, follow);
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */

@@ -33,6 +33,12 @@ public final class RowHash {
         return sum(delta.table(), row, delta.added()) - sum(delta.table(), row, delta.removed());
     }
 
+    /** Hashes one value together with its row's UUID. */
+    public long of(Row row, ColumnSchema column) {
+        long seed = mix(mix(row.uuid().high()) ^ row.uuid().low());
+        return seed + elements(seed, row.get(column));
+    }
+
     private long sum(TableSchema table, long row, Datum[] columns) {
         if (columns == null) {
             return 0;

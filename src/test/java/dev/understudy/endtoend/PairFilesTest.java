@@ -89,11 +89,16 @@ class PairFilesTest {
 
     /** Writes ten more rows, and puts a file from before that in the place of the active server's. */
     private void restore(Path old) throws IOException {
+        restore(old, () -> { });
+    }
+
+    private void restore(Path old, Runnable beforeStart) throws IOException {
         write(a, 11, 20);
         awaitSerials(b, numbers(1, 20));
         awaitStatus(a, "1 backup in sync");
         a.stop();
         Files.copy(old, a.database(), StandardCopyOption.REPLACE_EXISTING);
+        beforeStart.run();
         a.start();
         awaitLog(a, "stays a backup although it is configured as active");
         assertFalse(Contents.LEDGER.isWritable(a));
@@ -119,6 +124,12 @@ class PairFilesTest {
         b.control("understudy/promote", "--force");
         awaitSerials(a, numbers(1, 20));
         assertEquals(numbers(1, 20), serials(b));
+    }
+
+    @Test
+    void anOlderCopyThatIsCompactedAfterTheShutdownDoesNotPassAsCurrent() throws IOException {
+        startWithTenWrites();
+        restore(Files.copy(a.database(), directory.resolve("old.db")), () -> Program.of(ServerKind.PEER.tool(), "compact", a.database().toString()).output());
     }
 
     @Test

@@ -141,12 +141,22 @@ class EvidenceTest extends ParticipantStage {
     @Test
     void anActiveServerThatAnswersSaysWhoIsInSync() {
         follow(A, B);
-        run(PROMOTE);
+        long question = said(Message.Follow.class, take(PROMOTE)).question();
         run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
         assertEquals(RoleStatus.Role.PROMOTING, server.role(), "that may have been under way for long");
-        hear(B, new Message.Common(EPOCH, 0, log.last(), false, List.of()));
+        hear(B, new Message.Common(EPOCH, question, log.last(), false, List.of()));
         run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
         assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void aDelayedAnswerIsNoEvidence() {
+        follow(A, B);
+        long question = said(Message.Follow.class, take(PROMOTE)).question();
+        nowMs += timing.retryMs();
+        hear(B, new Message.Common(EPOCH, question, log.last(), false, List.of()));
+        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
     }
 
     @Test

@@ -108,7 +108,7 @@ final class SimulatedPeering {
         switch (event) {
             case Event.Lead(ServerId source) -> named = source.equals(server.id()) ? named : source;
             case Event.Written(Position last) -> participation.written(last);
-            case Event.Durable(Position upTo) -> participation.durable(upTo);
+            case Event.Durable _ -> participation.durable(server.log().at(server.log().synced())); // Real syncs end in order.
             case Event.Installed(Position at) -> participation.installed(at);
             case Event.Promote(boolean force, String reason) -> administration.promote(DATABASE, force, reason);
             case Event.Demote _ -> administration.demote(DATABASE);

@@ -434,7 +434,8 @@ final class Story {
             server.handle(new Event.Lead(register.value().epoch().active())); // A server dials only the one that its group names.
         }
         if (server.isReplica()) {
-            if (server.isUp() && random.nextInt(20) == 0 && (wiring == Wiring.PROTOCOL || !isRest || !server.isFollowing())) {
+            boolean isStranded = wiring == Wiring.PEERING && isPeace && !server.isFollowing();
+            if (server.isUp() && random.nextInt(isStranded ? 4 : 20) == 0 && (wiring == Wiring.PROTOCOL || !isRest || isStranded)) {
                 server.handle(new Event.Lead(servers.get(random.nextInt(servers.indexOf(server))).id()));
             }
         } else if (server.isUp() && !server.isActive() && !isManual) {
@@ -508,6 +509,9 @@ final class Story {
                 .max(Comparator.naturalOrder()).filter(epoch -> !epoch.equals(Epoch.NONE)).map(Epoch::active).orElse(servers.getFirst().id()));
         servers.stream().filter(server -> server != last && (!isWanted(server, last) || mayLackKey(server)))
                 .forEach(server -> server.follow(last.id()));
+        if (!last.isActive() && mayLackKey(last)) {
+            servers.stream().filter(SimulatedServer::isActive).forEach(active -> last.follow(active.id()));
+        }
     }
 
     /** Without a secret, a server that lacks another's key trusts it only at an address that it has dialled. */

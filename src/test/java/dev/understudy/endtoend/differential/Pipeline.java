@@ -44,7 +44,7 @@ final class Pipeline {
         try {
             while (steps.size() < count) {
                 List<JsonNode> operations = steps.size() % BURST_TRANSACTIONS == BURST_TRANSACTIONS - 1 ? schema.everything() : transactions.draw();
-                if (!operations.toString().contains(VERSION) && !record(peer, operations)) {
+                if (operations.stream().allMatch(this::isComparable) && !record(peer, operations)) {
                     break;
                 }
             }
@@ -52,6 +52,14 @@ final class Pipeline {
             System.out.println("the peer has crashed after " + steps.size() + " transactions");
         }
         return steps.size();
+    }
+
+    /** Each server has its own row versions. Monitors round reals to 15 digits, so the results of arithmetic can coincide in a relay's index. */
+    private boolean isComparable(JsonNode operation) {
+        return !operation.toString().contains(VERSION) && schema.tables().stream().filter(table -> table.name().equals(operation.path("table").asText()))
+                .flatMap(table -> table.columns().stream()).filter(column -> column.type().key().atomic() == BaseType.Atomic.REAL)
+                .noneMatch(column -> operation.path("mutations").valueStream()
+                        .anyMatch(mutation -> mutation.path(0).asText().equals(column.name()) && mutation.path(1).asText().endsWith("=")));
     }
 
     private boolean record(JsonRpcClient peer, List<JsonNode> operations) {
@@ -62,8 +70,12 @@ final class Pipeline {
         JsonNode results = reply.expectResult();
         results.findValues("uuid").forEach(uuid -> replica.born(uuid.path(1).asText()));
         peer.takeNotifications().forEach(update -> replica.apply(update.at("/params/1")));
-        steps.add(new Step(results.valueStream().anyMatch(result -> result.has("error")) ? operations : withUuids(operations, results), reply));
+        steps.add(new Step(fails(results) ? operations : withUuids(operations, results), reply));
         return true;
+    }
+
+    private static boolean fails(JsonNode results) {
+        return results.valueStream().anyMatch(result -> result.has("error"));
     }
 
     /** A name may be used before its insert, where an explicit UUID does not apply yet. So the names are replaced too. */
@@ -96,7 +108,10 @@ final class Pipeline {
                 try {
                     renaming.requestFromPeer(step.operations().toString());
                     comparison.outcome(step.expected(), reply);
-                    comparison.transaction(step.operations(), withoutVersions(step.expected().result()), withoutVersions(reply.result()));
+                    // A relay refuses a lock that the client lacks by itself, so the results before that come from its copy.
+                    if (!fails(step.expected().result()) || !reply.result().findValuesAsText("error").contains("not owner")) {
+                        comparison.transaction(step.operations(), withoutVersions(step.expected().result()), withoutVersions(reply.result()));
+                    }
                 } catch (Disagreement e) {
                     throw new Disagreement("transaction %d: %s\n  request: %s\n  peer's reply:  %s\n  other's reply: %s\n  schema: %s"
                             .formatted(from + i, e.getMessage(), step.operations(), step.expected(), reply, schema.json()));

@@ -51,6 +51,8 @@ class PipelinedDifferentialTest {
     private void replay(ServerProcess server) {
         try (JsonRpcClient client = server.connect()) {
             pipeline.replay(client);
+        } catch (Disagreement e) {
+            throw new AssertionError(e.getMessage() + "\n" + server.tail(), e);
         }
     }
 

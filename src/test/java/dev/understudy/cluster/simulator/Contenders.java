@@ -32,9 +32,9 @@ final class Contenders {
     }
 
     /** Returns at once. The result is done when all clients have ended. */
-    CompletableFuture<Void> compete(Random random) {
+    CompletableFuture<Void> compete(Stream<Node> servers, Random random) {
         int thievesInFour = random.nextInt(4);
-        return CompletableFuture.allOf(cluster.nodes.stream().flatMap(node -> Stream.generate(() -> {
+        return CompletableFuture.allOf(servers.flatMap(node -> Stream.generate(() -> {
             boolean steals = random.nextInt(4) < thievesInFour;
             int arrivalMs = random.nextInt(ARRIVAL_LIMIT_MS);
             return cluster.clients(database).play(node, client -> {

@@ -48,7 +48,7 @@ final class Operator {
             set(null, "untouched", 0);
             String good = idOf(set(null, "value", 1));
             Map<String, String> wanted = new TreeMap<>(rows);
-            if (random.nextInt(3) == 0) {
+            if (random.nextBoolean()) {
                 within(ANSWER_LIMIT_MS, round.convert(cluster.clients(database)));
             }
             String mistake = idOf(set(null, "value", 2));

@@ -207,7 +207,7 @@ final class Round {
 
     private CompletableFuture<Void> contend(String database, Node lagging, Random random) throws IOException {
         network.lag(SimulatedNetwork.Fault.DELAY, lagging.address(database));
-        return new Contenders(cluster, database, newName()).compete(random).completeOnTimeout(null, 4 * IDLE_MS, TimeUnit.MILLISECONDS);
+        return new Contenders(cluster, database, newName()).compete(servers(), random).completeOnTimeout(null, 4 * IDLE_MS, TimeUnit.MILLISECONDS);
     }
 
     CompletableFuture<Void> convert(Clients clients) {

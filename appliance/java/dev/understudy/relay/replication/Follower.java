@@ -50,6 +50,10 @@ public final class Follower {
     private final SourceCheck check;
     private List<Effect> effects = new ArrayList<>();
 
+    /** The replies and changes of locks that wait for the contents. */
+    private final List<Effect> heldBack = new ArrayList<>();
+    /** Whether the source has been followed on this connection. */
+    private boolean hasBegun;
     private Phase phase = Phase.APART;
     private String source;
     private long awaitedId;
@@ -163,8 +167,13 @@ public final class Follower {
     private void enter(Phase next) {
         LOG.debug("{}: {} -> {}", source, phase, next);
         if (next == Phase.FOLLOWING) {
+            hasBegun = true;
+            effects.addAll(heldBack);
+            heldBack.clear();
             effects.add(new Effect.Began());
         } else if (next == Phase.APART && phase != Phase.APART) {
+            hasBegun = false;
+            heldBack.clear();
             effects.add(new Effect.Ended());
         }
         phase = next;
@@ -190,12 +199,17 @@ public final class Follower {
                 if (id >= 0 && id == awaitedId) {
                     answered(message);
                 } else {
-                    effects.add(new Effect.Answered(id, message));
+                    passOn(new Effect.Answered(id, message));
                 }
             }
             case NOTIFICATION -> notified(message);
             case REQUEST -> LOG.debug("{}: received unexpected request message", source);
         }
+    }
+
+    /** While a relay fetches the contents again, as after a conversion, its copy lacks the writes that a reply or a grant implies. */
+    private void passOn(Effect effect) {
+        (hasBegun && phase != Phase.FOLLOWING ? heldBack : effects).add(effect);
     }
 
     private void answered(JsonRpcMessage message) {
@@ -416,7 +430,7 @@ public final class Follower {
                     giveUp("the source canceled the monitor of its _Server database");
                 }
             }
-            case "locked", "stolen" -> effects.add(new Effect.LockChanged(new JsonReader(monitor).readString(), message.method().equals("locked")));
+            case "locked", "stolen" -> passOn(new Effect.LockChanged(new JsonReader(monitor).readString(), message.method().equals("locked")));
             default -> LOG.debug("{}: received unexpected notification message", source);
         }
     }

@@ -316,6 +316,21 @@ class FollowerTest {
     }
 
     @Test
+    void repliesAndGrantsWaitUntilTheContentsAreFetchedAgain() {
+        follow(ID1);
+        receive("{'id':null,'method':'monitor_canceled','params':[['monid','D']]}");
+        receive("{'id':77,'result':[{}],'error':null}");
+        assertEquals(List.of(), done);
+        receive("{'id':null,'method':'locked','params':['L']}");
+        assertEquals(List.of(), done);
+        reply(WIDER);
+        reply("[false,'" + ID2 + "',{}]");
+        step(new Event.Installed());
+        assertEquals(List.of(Effect.Resume.class, Effect.Answered.class, Effect.LockChanged.class, Effect.Began.class),
+                done.stream().map(Object::getClass).toList());
+    }
+
+    @Test
     void badMessagesEndTheConnection() {
         for (String result : List.of("7", "[]", "[false]", "['false','" + ID1 + "',{}]", "[false,'no-uuid',{}]", "[false,7,{}]")) {
             introduce();

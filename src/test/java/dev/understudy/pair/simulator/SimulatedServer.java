@@ -464,7 +464,8 @@ final class SimulatedServer {
                 sync();
             }
             case Effect.AppendFork(var epoch, Position parent, String reason) -> {
-                LogEntry fork = story.record(log.last(), -epoch.number() * 100 - id().name().charAt(1), 1);
+                // A real fork has a date, which tells it from an earlier one of the same name.
+                LogEntry fork = story.record(log.last(), -(peering == null ? epoch.number() : story.dateMs()) * 100 - id().name().charAt(1), 1);
                 judge.exists(fork, log.last());
                 judge.forks(this, epoch, fork.position());
                 order = null;

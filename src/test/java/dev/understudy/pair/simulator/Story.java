@@ -103,7 +103,8 @@ final class Story {
         isForceUsed = random.nextInt(isManual ? 2 : 8) == 0;
         hasAgent = isManual && random.nextInt(4) == 0;
         isMeshed = !isManual || !isPeered && !hasAgent && random.nextBoolean();
-        hasSecret = isPeered && (!isManual || random.nextBoolean());
+        // A replica without proof is ignored for good once it has seen a later epoch than its source.
+        hasSecret = isPeered && (!isManual || random.nextBoolean() || replicas > 0);
         CommitPolicy policy = switch (random.nextInt(4)) {
             case 0 -> new CommitPolicy.Async(5 + random.nextInt(20));
             case 1 -> new CommitPolicy.SyncStrict(1);

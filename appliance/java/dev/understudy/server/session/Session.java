@@ -56,6 +56,7 @@ final class Session implements ConnectionHandler, Watcher {
     private volatile boolean databaseChangeAware;
     private volatile boolean isBackup;
     private volatile boolean isMoved;
+    private boolean isRelay;
     /** What the client says as another server; null as long as it has not said that it is one. */
     private volatile PeerLink peer;
     /** How many have reason to take no further requests. */
@@ -234,6 +235,7 @@ final class Session implements ConnectionHandler, Watcher {
         switch (notification.method()) {
             case "cancel" -> transactions.cancel(notification.params());
             case Follower.EACH_TRANSACTION -> {
+                isRelay = true;
                 connection.account().setClient(false);
                 monitors.tellEachTransaction();
             }
@@ -398,6 +400,11 @@ final class Session implements ConnectionHandler, Watcher {
         if (--pauses == 0) {
             connection.resume();
         }
+    }
+
+    /** Whether the connection carries the requests of a relay's clients. Call on the session's loop. */
+    boolean isRelay() {
+        return isRelay;
     }
 
     /** Takes no requests and answers no transactions until {@link #release} was called as often as this. */

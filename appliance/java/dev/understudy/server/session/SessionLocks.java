@@ -43,8 +43,10 @@ final class SessionLocks {
     /** Tells the client what becomes of one request, first by its reply and then by notifications. */
     private final class Notices implements LockClaim.Client {
         private final String lock;
-        /** The request, while its reply and the client's next requests wait for the grant; else null. */
+        /** The request, while its reply waits for the grant; else null. */
         private JsonRpcMessage unanswered;
+        /** Whether the client's next requests wait too. A relay's do not, because they come from other clients. */
+        private final boolean pauses = !session.isRelay();
 
         Notices(String lock) {
             this.lock = lock;
@@ -81,7 +83,9 @@ final class SessionLocks {
 
         void await(JsonRpcMessage request, int limitMs) {
             unanswered = request;
-            session.pause();
+            if (pauses) {
+                session.pause();
+            }
             connection.executeIn(limitMs, () -> answer(false));
         }
 
@@ -89,8 +93,10 @@ final class SessionLocks {
             if (unanswered != null) {
                 reply(unanswered, isLocked);
                 unanswered = null;
-                // Later, because the next request may release the claim that is calling.
-                connection.execute(session::resume);
+                if (pauses) {
+                    // Later, because the next request may release the claim that is calling.
+                    connection.execute(session::resume);
+                }
             }
         }
     }

@@ -355,7 +355,11 @@ final class SessionTransactions implements PendingTransaction.Client {
         inputEnded = true;
         for (ReplyOrder.Place place : List.copyOf(pending.values())) {
             PendingTransaction transaction = place.transaction();
-            transaction.database().model().execution().cancel(transaction, () -> { }, session.loop());
+            transaction.database().model().execution().cancel(transaction, () -> {
+                if (transaction.isBlocked()) {
+                    cancel(transaction); // It waits on another server.
+                }
+            }, session.loop());
         }
         leaveIfDone();
         if (!pending.isEmpty()) {

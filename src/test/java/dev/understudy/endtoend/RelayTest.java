@@ -12,6 +12,7 @@ import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
+import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -218,6 +219,23 @@ class RelayTest {
         for (String method : methods) {
             assertEquals(method, client.notification(LIMIT).get("method").asText());
         }
+    }
+
+    @Test
+    void theWaitingWriteOfAClientThatLeavesIsCanceledAtTheSource() {
+        ServerProcess source = source(ServerKind.OURS);
+        ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());
+        awaitAvailable(relay);
+        try (JsonRpcClient client = relay.connect()) {
+            client.request("transact", Json.of("['D',{'op':'wait','table':'T','where':[],'columns':['n'],'until':'!=','rows':[]},"
+                    + "{'op':'insert','table':'T','row':{'n':2}}]"));
+            Waiting.until("the write waits at the source", () -> Servers.control(source, "memory/show").contains("triggers:1"));
+        }
+        Waiting.until("the write is canceled", () -> !Servers.control(source, "memory/show").contains("triggers:1"));
+        try (JsonRpcClient other = source.connect()) {
+            other.transact("['D',{'op':'insert','table':'T','row':{'n':1}}]");
+        }
+        assertEquals(1, rows(source).size());
     }
 
     @Test

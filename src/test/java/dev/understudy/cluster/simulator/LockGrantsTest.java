@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.cluster.simulator.SimulatedNetwork.Fault;
+import dev.understudy.relay.replication.Follower;
 import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.LockClient;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -68,6 +70,19 @@ class LockGrantsTest extends Scenario {
             thief.acquire("steal");
             assertEquals("not owner", holder.rpc().transact("['x',{'op':'assert','lock':'L'}]").at("/0/error").asText());
             holder.await("stolen");
+        }
+    }
+
+    @Test
+    void aStealThatWaitsHoldsUpNoOtherRequestOfARelay() throws IOException {
+        begin(3);
+        try (LockClient holder = new LockClient(c.connect(), "L"); JsonRpcClient relay = a.connect()) {
+            holder.acquire("lock");
+            cluster.network.inject(Fault.DROP, "^c>x-. .*\"locks", Integer.MAX_VALUE);
+            relay.notify(Follower.EACH_TRANSACTION, Json.array());
+            relay.sendText("""
+                    {"id":"steal","method":"steal","params":["L"]}{"id":"next","method":"transact","params":["x",{"op":"assert","lock":"L"}]}""");
+            assertEquals("not owner", relay.reply(Json.NODES.textNode("next")).expectResult().at("/0/error").asText());
         }
     }
 

@@ -228,7 +228,7 @@ final class Story {
     /** Says what became of a server, or what it does. */
     void trace(ServerId server, String what, Record of) {
         if (trace != null) {
-            trace.add(nowMs() + " " + server + what + of);
+            trace.add(nowMs() + " " + server + what + of.toString().replaceAll("@[0-9a-f]+", "")); // Identity hashes differ between runs.
         }
     }
 

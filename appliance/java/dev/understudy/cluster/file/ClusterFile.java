@@ -235,6 +235,18 @@ public final class ClusterFile implements AutoCloseable {
         }
     }
 
+    /** Writes the hint again if it was deleted. Waits for a change only then. */
+    public void restoreHint() {
+        if (Files.notExists(hint.path())) {
+            synchronized (this) {
+                if (log != null && !log.isGone()) {
+                    hint.close();
+                    saveHint();
+                }
+            }
+        }
+    }
+
     /** Whether a server with this file's id is known to have stored entries. */
     public synchronized boolean wasUsed() {
         return hint.identity() != null && hint.identity().header().serverId().equals(header().serverId());
@@ -488,6 +500,7 @@ public final class ClusterFile implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        restoreHint();
         try (lock; hint) {
             closeLog();
         } catch (IOException e) {

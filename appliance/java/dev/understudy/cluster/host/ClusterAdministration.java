@@ -53,6 +53,9 @@ public interface ClusterAdministration {
      */
     void addListener(String database, String server);
 
+    /** An operator vouches that this member's file is its latest, so that its vote counts without the other voters. */
+    void trustFile(String database);
+
     /**
      * Has another member lead, and returns when it does.
      *

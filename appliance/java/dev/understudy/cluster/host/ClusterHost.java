@@ -260,6 +260,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     /** Finds out what {@link #gone} reports, and how large the file is. Waits for the disk. */
     void look() {
+        file.restoreHint();
         sizeBytes = file.path().toFile().length();
         gone = file.isInPlace() && (sizeBytes > 0 || supervisor.member() == null) ? null : file.path();
     }

@@ -245,6 +245,15 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
     }
 
     @Override
+    public void trustFile(String database) {
+        ClusterHost host = find(database);
+        if (host.supervisor().member() == null || host.self().file().log() == null) {
+            throw new AdministrationException("this server is not running on its file; for advice, run: understudy status");
+        }
+        host.self().file().saveProven();
+    }
+
+    @Override
     public void changeAddress(String database, String address) {
         ClusterHost host = find(database);
         if (!host.membership().hasJoined() || host.membership().isLeaving() || host.supervisor().failure() != null) {

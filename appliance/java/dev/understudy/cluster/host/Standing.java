@@ -73,8 +73,9 @@ record Standing(Listing listing, History history, long voters, List<String> addr
             return referral(addresses);
         }
         LogMark own = theirs == null ? null : member.mark(theirs.index());
+        LogMark start = theirs == null ? null : member.termStart(theirs.index());
         History history = own == null ? History.UNKNOWN
-                : theirs.contradicts(own, Long.MAX_VALUE) ? History.CONTRADICTED
+                : theirs.contradicts(own, Long.MAX_VALUE) || start != null && start.term() > theirs.term() ? History.CONTRADICTED
                 : !theirs.equals(own) ? History.UNKNOWN
                 : member.hasListed(server) ? History.CONTAINED : History.NEVER_LISTED;
         return new Standing(isListed ? Listing.LISTED : Listing.UNLISTED, history, members.voters().size(), addresses);

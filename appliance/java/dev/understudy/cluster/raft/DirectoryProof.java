@@ -21,6 +21,8 @@ final class DirectoryProof {
 
     private final Path file;
     private final Path mark;
+    /** Whether the file named the mark at the start. */
+    private final boolean isCurrent;
     private volatile boolean isProven;
 
     /** Call before the log is opened, which creates a missing mark. */
@@ -28,8 +30,8 @@ final class DirectoryProof {
         this.file = settings.groupDirectory().resolve(FILE);
         this.mark = settings.groupDirectory().resolve(SyncedMark.FILE);
         boolean isRecorded = Files.exists(file);
-        this.isProven = !settings.wasMember()
-                || Files.exists(mark) && (!isRecorded || Files.readString(file, StandardCharsets.ISO_8859_1).equals(new LocalDisk().birthmark(mark)));
+        this.isCurrent = isRecorded && Files.exists(mark) && Files.readString(file, StandardCharsets.ISO_8859_1).equals(new LocalDisk().birthmark(mark));
+        this.isProven = isCurrent || !settings.wasMember() || !isRecorded && Files.exists(mark);
         if (!isProven && !isRecorded && Files.isDirectory(settings.groupDirectory())) {
             MemberFiles.replace(file, "");
         }
@@ -37,7 +39,7 @@ final class DirectoryProof {
 
     /** Call when the log is open. */
     void opened() {
-        if (Files.notExists(file)) {
+        if (isProven && !isCurrent) {
             saveProven();
         }
     }

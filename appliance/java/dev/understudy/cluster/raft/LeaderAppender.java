@@ -74,6 +74,8 @@ final class LeaderAppender extends LogAppenderBase {
     private volatile long lingersUntilNs = System.nanoTime();
     /** What was committed when the member was last told. */
     private long told = RaftLog.INVALID_LOG_INDEX;
+    /** What it had committed by its last answer. */
+    private long followerCommit = RaftLog.INVALID_LOG_INDEX;
     /** Whether its last answer came. If not, it is sent nothing long until one does. */
     private boolean answers = true;
     /** Whether its last answer said that its log does not join what was sent. */
@@ -260,6 +262,7 @@ final class LeaderAppender extends LogAppenderBase {
             throw new RefusedCallException("it has committed entry " + reply.getFollowerCommit() + ", which the leader's log lacks"
                     + ", so one of the two may be running on an old copy of its data");
         }
+        followerCommit = reply.getFollowerCommit();
         boolean wasMismatched = isMismatched;
         isMismatched = reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY;
         // Ratis throws if a member that has compacted is sent the first entries of a cluster again.
@@ -359,7 +362,7 @@ final class LeaderAppender extends LogAppenderBase {
             LogEntryProto members = membersFor(parts);
             while (parts.hasNext()) {
                 InstallSnapshotRequestProto part = parts.next(leaderRequest(parts.last()).toBuilder().setLastRaftConfigurationLogEntryProto(members).build());
-                InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(part));
+                InstallSnapshotReplyProto reply = call(() -> transport.installSnapshot(part, followerCommit));
                 if (reply.getResult() != InstallSnapshotResult.SUCCESS && reply.getResult() != InstallSnapshotResult.ALREADY_INSTALLED) {
                     throw refusal(reply.getResult(), reply.getTerm());
                 }

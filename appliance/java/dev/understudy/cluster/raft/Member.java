@@ -18,10 +18,12 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -66,6 +68,8 @@ public final class Member implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("raft");
     private static final int SHORT_NAME_CHARACTERS = 4;
     private static final int UUID_CHARACTERS = 36;
+    /** Beyond this number the oldest are forgotten. */
+    private static final int TERM_STARTS_LIMIT_ENTRIES = 1_024;
     private static final long POLL_NS = 1_000_000;
     /** How long the others have for a probe of their disks, with the way there and back. */
     private static final int PROBE_LIMIT_MS = 3 * DiskWatch.SLOW_MS / 2;
@@ -92,6 +96,8 @@ public final class Member implements AutoCloseable {
     private final Proposer proposer;
     private final Ballots ballots;
     private final UnprovenVotes unproven;
+    /** By index. They outlast compactions, but not this member. */
+    private final NavigableMap<Long, LogMark> termStarts = new ConcurrentSkipListMap<>();
     private final RatisLeader asLeader;
     private final MemberMessages messages;
     private volatile long electionTimerMs;
@@ -162,6 +168,10 @@ public final class Member implements AutoCloseable {
     }
 
     private boolean leadsFrom(LogEntryProto first) {
+        Optional.ofNullable(mark(first.getIndex())).ifPresent(start -> termStarts.put(start.index(), start));
+        if (termStarts.size() > TERM_STARTS_LIMIT_ENTRIES) {
+            termStarts.pollFirstEntry();
+        }
         boolean leads = asLeader.leadsFrom(first);
         if (leads) {
             unproven.leads();
@@ -402,6 +412,11 @@ public final class Member implements AutoCloseable {
 
     public long committedIndex() {
         return log.getLastCommittedIndex();
+    }
+
+    /** The last committed entry up to an index that is known to begin a term, even if it is compacted; or null. */
+    public LogMark termStart(long index) {
+        return Optional.ofNullable(termStarts.floorEntry(index)).map(Map.Entry::getValue).orElse(null);
     }
 
     /** The end of the log or of the snapshot; null if there is neither. */

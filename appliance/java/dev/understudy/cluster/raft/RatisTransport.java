@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +37,7 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.JavaUtils;
@@ -194,14 +196,26 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         }
         FailureTest.speaks(Call.APPEND);
         Envelope.Subject subject = new Envelope.Subject(to.toString(), request.getLeaderTerm(),
-                request.hasPreviousLog() ? member.mark(request.getPreviousLog().getIndex()) : null);
+                request.hasPreviousLog() ? markUpTo(request.getPreviousLog().getIndex()) : null);
         return AppendEntriesReplyProto.parseFrom(send(Call.APPEND, subject, request, meanwhile));
+    }
+
+    /** A recipient cannot compare a snapshot beyond its own log, so the start of its term stands for a compacted entry. */
+    private LogMark markUpTo(long index) {
+        LogMark nearest = member.mark(index);
+        return nearest == null || nearest.index() <= index ? nearest : Objects.requireNonNullElse(member.termStart(index), nearest);
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+        return installSnapshot(request, RaftLog.INVALID_LOG_INDEX);
+    }
+
+    /** @param committed the recipient's commit index */
+    InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request, long committed) throws IOException {
+        long last = request.getSnapshotChunk().getTermIndex().getIndex();
         return InstallSnapshotReplyProto.parseFrom(call(Call.SNAPSHOT, request.getServerRequest(), request.getLeaderTerm(),
-                member.mark(request.getSnapshotChunk().getTermIndex().getIndex()), request));
+                markUpTo(Math.min(committed, last)), request));
     }
 
     /** On another thread: Ratis interrupts this one when it has a majority, which would close a connection that the new leader needs at once. */
@@ -219,6 +233,11 @@ final class RatisTransport implements RaftServerRpc, ServerFactory {
         // Ratis would stop this member on the word of any leader, even one that runs alone on an old file.
         // It would also take a founder that has received no entry yet for one that has lost its log, and ignore its vote. MemberFiles detects a lost log.
         return reply.toBuilder().clearShouldShutdown().clearLastEntry().build();
+    }
+
+    /** The term with which a voter answers a pre-vote. */
+    long termOf(RequestVoteRequestProto preVote) throws IOException {
+        return RequestVoteReplyProto.parseFrom(call(Call.VOTE, preVote.getServerRequest(), preVote.getCandidateTerm(), null, preVote)).getTerm();
     }
 
     @Override

@@ -46,6 +46,10 @@ public final class ClusterCommands {
             self.clustering().addListener(arguments.getFirst(), arguments.get(1));
             return CommandReply.empty();
         }));
+        commands.add(new Command("cluster/trust-file", "DB", 1, 1, (options, arguments) -> {
+            self.clustering().trustFile(arguments.getFirst());
+            return CommandReply.empty();
+        }));
         commands.add(new Command("cluster/change-address", "DB ADDRESS", 2, 2, (options, arguments) -> {
             self.clustering().changeAddress(arguments.getFirst(), arguments.get(1));
             return CommandReply.empty();

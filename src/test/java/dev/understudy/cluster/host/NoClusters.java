@@ -42,6 +42,11 @@ public final class NoClusters implements ClusterAdministration {
     }
 
     @Override
+    public void trustFile(String database) {
+        throw ClusterAdministration.unknown();
+    }
+
+    @Override
     public void changeAddress(String database, String address) {
         throw ClusterAdministration.unknown();
     }

@@ -1,5 +1,6 @@
 package dev.understudy.cluster.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,12 +9,14 @@ import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.net.group.Health;
 import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.role.MemberCondition;
+import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.disk.Quarantine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +48,10 @@ class RestoredMembersTest extends Scenario {
         return state != null && String.valueOf(state.obstacle()).contains(obstacle);
     }
 
+    private static boolean isProven(Node node) {
+        return new String(assertDoesNotThrow(() -> node.image(X).hint()), StandardCharsets.UTF_8).contains(FaultyDisk.BIRTHMARK);
+    }
+
     private static boolean reportsLoss(Node node) {
         return node.server().health().get(X).findings().stream()
                 .anyMatch(finding -> finding.code() == FindingCode.WRITES_DISCARDED && finding.health() == Health.DEGRADED);
@@ -65,8 +72,7 @@ class RestoredMembersTest extends Scenario {
         assertNull(cluster.leader(X));
         a.start();
         cluster.settle();
-        write(b);
-        cluster.settle();
+        await("b is proven", () -> isProven(b));
         a.kill(1);
         b.kill(1);
         b.start();
@@ -85,7 +91,20 @@ class RestoredMembersTest extends Scenario {
     }
 
     @Test
-    void aLogThatADiskSnapshotHasCostIsReportedUntilItsFileIsRemoved() throws IOException {
+    void theLeaderAloneProvesNoMember() throws IOException {
+        begin(3);
+        cluster.network.inject(SimulatedNetwork.Fault.DROP, "^b>x-c ", Integer.MAX_VALUE);
+        b.kill(1);
+        cluster.put(b, X, withoutHint(b.image(X)));
+        b.start();
+        await("b misses c's term", () -> reports(b, "too few voters confirm its leader"));
+        cluster.network.heal();
+        await("b is proven", () -> isProven(b));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogThatADiskSnapshotHasCostIsReportedUntilItsFileIsRemoved(boolean compacts) throws IOException {
         SimulatedDisk.Image old = writeWithoutC();
         cluster.put(b, X, old);
         cluster.harmed.add(a.stored(X).id());
@@ -93,6 +112,10 @@ class RestoredMembersTest extends Scenario {
         b.start();
         c.start();
         await("the two commit", () -> cluster.leader(X) != null && clients.write(c).join() == Clients.Outcome.ACKNOWLEDGED);
+        if (compacts) {
+            IntStream.range(0, 5).forEach(_ -> write(c));
+            List.of(b, c).forEach(node -> node.server().compact(X));
+        }
         a.start();
         await("a reports the loss", () -> a.hasStarted() && reportsLoss(a));
         List<Path> kept = Quarantine.list(a.state(X).path().getParent(), "");

@@ -109,13 +109,13 @@ class OneFileTest {
             cluster.control(0, "ovsdb-server/compact", "Ledger");
             cluster.join();
             String id = cluster.control(1, "cluster/sid", "Ledger");
+            Waiting.until("the hints are back", () -> besideTheFiles().containsAll(List.of(".member-0.db.member", ".member-1.db.member")));
             cluster.server(1).kill();
+            cluster.server(2).stop();
             Path moved = Files.move(cluster.member(1).file(), Files.createDirectory(directory.resolve("elsewhere")).resolve("other.db"));
             try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).name("moved").database(moved).start()) {
-                // Without its hint, the member's vote counts only once a leader has refilled it.
-                Waiting.until(Cluster.LIMIT, () -> Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/status", "Ledger").output()
-                        .contains("Status: cluster member"), server::tail);
-                cluster.server(2).stop();
+                server.awaitLog("ovsdb-server (Open vSwitch)");
+                Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/trust-file", "Ledger").output();
                 cluster.awaitConnected(0);
                 cluster.write(0, 1, 3);
                 assertEquals(id, Program.of(ServerKind.PEER.appctl(), "-t", server.control().toString(), "cluster/sid", "Ledger").output());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
+import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.support.Program;
 import dev.understudy.support.pair.Waiting;
 import java.nio.file.Files;
@@ -59,13 +60,12 @@ class RestoredVoterTest {
                     .anyMatch(voter -> String.valueOf(trio.get(voter).voter().member().obstacle()).contains("an election needs all voters")));
             trio.open("a");
             assertEquals(register(2), trio.read("c", "nb"));
-            awaitVersion(trio, "b", 2);
-            trio.propose("a", "nb", register(3));
-            awaitVersion(trio, "b", 3);
+            Path log = trio.settings("b", Trio.SECRET).logDirectory();
+            Waiting.until("b is proven", () -> Files.readString(log.resolve("birthmark")).equals(new LocalDisk().birthmark(log.resolve("synced"))));
             trio.close("a");
             trio.close("b");
             trio.open("b");
-            assertEquals(register(3), trio.read("c", "nb"));
+            assertEquals(register(2), trio.read("c", "nb"));
         }
     }
 

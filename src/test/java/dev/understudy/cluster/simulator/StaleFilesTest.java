@@ -72,7 +72,7 @@ class StaleFilesTest extends Scenario {
         c.kill(1);
         String file = new String(b.image(X).file(), StandardCharsets.UTF_8).replaceAll(".*\\n\\{\"commit_index\":\\d+}\\n", "");
         assertFalse(file.contains("commit_index"));
-        cluster.put(b, X, new SimulatedDisk.Image(file.getBytes(StandardCharsets.UTF_8), null));
+        cluster.put(b, X, new SimulatedDisk.Image(file.getBytes(StandardCharsets.UTF_8), b.image(X).hint()));
         putBack(a, alone, false);
         if (hasSecondVoter) {
             cluster.network.forgetHistory();

@@ -428,6 +428,11 @@ final class Session implements ConnectionHandler, Watcher {
         });
     }
 
+    /** Sends the monitors everything that this server shows, without waiting for earlier replies. */
+    void flushUpdates() {
+        monitors.flushUnlessBusy();
+    }
+
     /** Sends a notification with one string as its parameter. */
     void sendNotification(String method, String parameter) {
         output.send(out -> {

@@ -65,6 +65,7 @@ final class SessionLocks {
         @Override
         public void locked() {
             if (unanswered == null) {
+                session.flushUpdates();
                 session.sendNotification("locked", lock);
             } else {
                 answer(true);
@@ -128,6 +129,7 @@ final class SessionLocks {
         if (claim.isImminent()) {
             notices.await(request, steal ? STEAL_REPLY_LIMIT_MS : LOCK_REPLY_LIMIT_MS);
         } else {
+            session.flushUpdates();
             reply(request, claim.isGranted());
         }
     }

@@ -492,6 +492,13 @@ final class SessionMonitors {
         flush(true);
     }
 
+    /** The same, unless a monitor is beginning or changing its conditions. */
+    void flushUnlessBusy() {
+        if (!busy) {
+            flushAll();
+        }
+    }
+
     private void flush(boolean always) {
         if (watches.isEmpty()) {
             return;

@@ -14,6 +14,7 @@ import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -213,6 +214,22 @@ class RelayTest {
             assertNull(first.transact(write.formatted(4)).findValue("error"));
         }
         assertEquals(4, rows(source).size());
+    }
+
+    @Test
+    void aGrantFollowsTheLastWriteOfTheFormerHolderAlsoOnAStandaloneServer() throws IOException {
+        ServerProcess source = source(ServerKind.OURS);
+        try (JsonRpcClient holder = source.connect(); JsonRpcClient next = source.connect()) {
+            next.call("monitor", Json.of("['D','m',{'T':[{}]}]")).expectResult();
+            for (int round = 0; round < 100; round++) {
+                JsonNode lock = Json.of("['l" + round + "']");
+                holder.call("lock", lock).expectResult();
+                next.call("lock", lock).expectResult();
+                holder.sendText(("{'id':'w','method':'transact','params':['D',{'op':'insert','table':'T','row':{'n':" + round + "}}]}"
+                        + "{'id':'u','method':'unlock','params':" + lock + "}").replace('\'', '"'));
+                assertNotified(next, "update", "locked");
+            }
+        }
     }
 
     private static void assertNotified(JsonRpcClient client, String... methods) {

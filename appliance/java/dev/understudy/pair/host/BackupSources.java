@@ -218,7 +218,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         PlainBackup made = new PlainBackup(pair.host, serverId, settings, network, readers, paired, other -> {});
         made.follow(source);
         network.timer().schedule(() -> {
-            if (!made.isConnected()) {
+            if (!made.wasFound()) {
                 sought.remove(pair.name(), made);
                 made.close();
             }

@@ -42,6 +42,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     private final PairedDatabases paired;
     private final Consumer<PlainBackup> leave;
     private volatile SyncState.Backup state;
+    private volatile boolean hasAnswered;
     /** Whether the source is to be followed; otherwise there is a connection for the case that Understudy is at the other end. */
     private volatile boolean following;
     /** Whether the contents are not what the source thinks they are; used on the writer. */
@@ -101,6 +102,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
 
     private void trouble(String why) {
         if (why == null) {
+            hasAnswered = true;
             state = new SyncState.Connecting(source);
         } else {
             givenUp(why);
@@ -128,9 +130,9 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         return link.hasRemote() ? state : new SyncState.NotConnected(source);
     }
 
-    /** As {@link SourceLink#isConnected}. */
-    boolean isConnected() {
-        return link.isConnected();
+    /** Whether the source is connected, or has ever completed a handshake. */
+    boolean wasFound() {
+        return hasAnswered || link.isConnected();
     }
 
     /** As {@link SourceLink#obstacle}, or else why a source that can be reached cannot be followed. */

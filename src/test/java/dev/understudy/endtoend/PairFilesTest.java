@@ -132,6 +132,26 @@ class PairFilesTest {
         restore(Files.copy(a.database(), directory.resolve("old.db")), () -> Program.of(ServerKind.PEER.tool(), "compact", a.database().toString()).output());
     }
 
+    /** ovn-ctl gives no source to a server that was active last, so only the remembered address joins the two. */
+    @Test
+    void aPartnerThatWasFoundAtItsRememberedAddressIsDialledAgain() throws IOException {
+        a.start(List.of("--server-name=a"));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
+        awaitStatus(a, "1 backup in sync");
+        Path facts = b.database().resolveSibling(b.database().getFileName() + ".understudy");
+        Waiting.until("b remembers a's address", () -> Files.readString(facts).contains(a.remote()));
+        a.control("understudy/switchover");
+        awaitStatus(b, "1 backup in sync");
+        b.stop();
+        b.start(List.of("--server-name=b"));
+        awaitStatus(b, "1 backup in sync");
+        a.stop();
+        Waiting.pause(6_000); // Longer than the search for a partner.
+        a.start();
+        write(b, 1, 1);
+        awaitSerials(a, numbers(1, 1));
+    }
+
     @Test
     void anotherDatabaseIsRefusedAndLeftAsItIs() throws IOException {
         startWithTenWrites();

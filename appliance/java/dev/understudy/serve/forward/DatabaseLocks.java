@@ -31,7 +31,7 @@ final class DatabaseLocks {
     private static final int CONTEST_LIMIT_MS = HOLD_LIMIT_MS + 100;
     /** When a member has said nothing for so long, nobody there holds a lock: longer than the time after which it knows that. */
     private static final int SILENCE_LIMIT_MS = 5_000;
-    /** How long a new leader waits to hear who holds locks at the others: who is too late there may lose its lock to somebody else. */
+    /** How long a new leader waits for the members to report their holders. A holder that is reported later may lose its lock. */
     private static final int GATHERING_LIMIT_MS = 1_000;
     private static final String LAST_REQUEST = "last_request";
     private static final byte[] ASK = new JsonWriter().beginObject().name(ForwardMessage.HOLDERS).nullValue().endObject().toByteArray();

@@ -72,7 +72,7 @@ public final class Account {
         return moreBytes <= budget.spareBytes() && book(Use.CACHES, moreBytes);
     }
 
-    private synchronized boolean book(Use use, long deltaBytes) {
+    synchronized boolean book(Use use, long deltaBytes) {
         if (!isClosed) {
             bytesByUse[use.ordinal()] += deltaBytes;
             bytes.addAndGet(deltaBytes);

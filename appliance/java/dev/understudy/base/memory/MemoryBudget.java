@@ -37,6 +37,8 @@ public final class MemoryBudget {
     private static final int SINGLE_LIMIT_PERCENT = 50;
     /** For the unanswered transactions of one client, and for those that wait for other servers. */
     private static final int WINDOW_PERCENT = 2;
+    /** Reservations leave this much free for clients. Together they can always have as much, so that a flood of clients cannot lock an operator out. */
+    private static final int WORK_MARGIN_PERCENT = 12;
 
     private final long usableBytes;
     private final long directBytes;
@@ -80,6 +82,45 @@ public final class MemoryBudget {
         Account account = new Account(this, disconnect);
         connections.add(account);
         return account;
+    }
+
+    /**
+     * Opens an empty reservation.
+     *
+     * @param work the subject of a refusal, such as "the plan"
+     */
+    public Reservation reserve(String work) {
+        return new Reservation(open(), work);
+    }
+
+    /** @throws NoRoomException if the budget has no room */
+    public Reservation reserve(String work, long bytes) {
+        Reservation reservation = reserve(work);
+        reservation.grow(bytes);
+        return reservation;
+    }
+
+    /** How much more the reservations may take, once the caches are dropped. */
+    public long workRoomBytes() {
+        return workRoomBytes(bytes(Use.CACHES));
+    }
+
+    private long workRoomBytes(long droppedBytes) {
+        long marginBytes = share(limitBytes(), WORK_MARGIN_PERCENT);
+        return Math.max(0, Math.max(freeBytes() + droppedBytes - marginBytes, marginBytes - bytes(Use.WORK)));
+    }
+
+    boolean admit(Account reservation, long moreBytes) {
+        boolean isAdmitted = bookWork(reservation, moreBytes) || moreBytes <= workRoomBytes() && dropCaches() && bookWork(reservation, moreBytes);
+        if (isAdmitted) {
+            relieve();
+        }
+        return isAdmitted;
+    }
+
+    /** Synchronized, so that two reservations cannot take the same room. */
+    private synchronized boolean bookWork(Account reservation, long moreBytes) {
+        return moreBytes <= workRoomBytes(0) && reservation.book(Use.WORK, moreBytes);
     }
 
     void remove(Account account) {

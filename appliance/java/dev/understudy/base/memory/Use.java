@@ -22,7 +22,9 @@ public enum Use {
     MONITORS,
     /** Earlier versions of rows that downloads and selects still have to send. */
     SNAPSHOTS,
-    LOCKS;
+    LOCKS,
+    /** The {@link Reservation}s of the server's own work, such as plans, copies and pages. */
+    WORK;
 
     /** The name in metrics and in {@code memory/show}. */
     public String word() {

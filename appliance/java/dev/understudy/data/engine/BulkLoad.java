@@ -16,14 +16,21 @@ import java.util.Iterator;
  */
 public final class BulkLoad {
     private final Database database;
+    private final Predecessor predecessor;
     private long atoms;
 
     /** @param database an empty database; not to be used otherwise until {@link #finish} returned true */
     public BulkLoad(Database database) {
+        this(database, Predecessor.NONE);
+    }
+
+    /** A load of contents that will replace others. */
+    public BulkLoad(Database database, Predecessor predecessor) {
         if (database.cellCount() > 0) {
             throw new IllegalArgumentException("a database with rows cannot be loaded in bulk");
         }
         this.database = database;
+        this.predecessor = predecessor;
     }
 
     /**
@@ -37,7 +44,7 @@ public final class BulkLoad {
         if (table.slotOf(uuid) >= 0) {
             return false;
         }
-        Row row = new Row(uuid, database.uuids().nextHigh(), database.uuids().nextLow(), columns);
+        Row row = predecessor.share(tableSchema, new Row(uuid, database.uuids().nextHigh(), database.uuids().nextLow(), columns));
         table.load(row);
         atoms += row.atomCount();
         return true;

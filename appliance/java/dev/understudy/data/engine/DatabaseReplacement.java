@@ -3,11 +3,8 @@ package dev.understudy.data.engine;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
-import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Readies one database to take the place of another of the same schema, as if one transaction had changed the other. Rows that are alike in both become the
@@ -15,13 +12,12 @@ import java.util.Map;
  */
 public final class DatabaseReplacement {
     private final Table table;
-    private final Map<UuidAtom, Row> before;
+    private final TableSnapshot before;
     private final List<RowChange> changes = new ArrayList<>();
 
     private DatabaseReplacement(TableSnapshot before, Table table) {
         this.table = table;
-        this.before = HashMap.newHashMap(before.rowCount());
-        before.forEach(row -> this.before.put(row.uuid(), row));
+        this.before = before;
     }
 
     /**
@@ -47,32 +43,44 @@ public final class DatabaseReplacement {
     }
 
     private List<RowChange> run() {
-        for (int slot = 0; slot < table.slotLimit(); slot++) {
-            Row row = table.row(slot);
-            if (row != null) {
-                replace(slot, row);
+        Row[] oldBySlot = new Row[table.slotLimit()];
+        List<RowChange> deleted = new ArrayList<>();
+        before.forEach(old -> {
+            int slot = table.slotOf(old.uuid());
+            if (slot < 0) {
+                deleted.add(new RowChange(old, null));
+            } else {
+                oldBySlot[slot] = old;
+            }
+        });
+        for (int slot = 0; slot < oldBySlot.length; slot++) {
+            if (table.row(slot) != oldBySlot[slot]) {
+                replace(slot, oldBySlot[slot]);
             }
         }
-        before.values().forEach(row -> changes.add(new RowChange(row, null)));
+        changes.addAll(deleted);
         return changes;
     }
 
-    private void replace(int slot, Row row) {
-        Row old = before.remove(row.uuid());
-        if (old == null) {
-            changes.add(new RowChange(null, row));
-            return;
+    private void replace(int slot, Row old) {
+        Row now = table.row(slot);
+        if (old != null) {
+            now = share(old, now);
+            table.put(slot, now);
         }
+        if (now != old) {
+            changes.add(new RowChange(old, now));
+        }
+    }
+
+    /** A row like {@code row} that shares what is unchanged with its old version. It is that version if nothing has changed. */
+    static Row share(Row old, Row row) {
         Datum[] columns = row.copyColumns();
         boolean alike = true;
         for (int i = 0; i < columns.length; i++) {
-            columns[i] = DatumVersions.share(old.get(i), columns[i]);
+            columns[i] = old.get(i) == columns[i] ? columns[i] : DatumVersions.share(old.get(i), columns[i]);
             alike &= columns[i] == old.get(i);
         }
-        Row now = alike ? old : new Row(row.uuid(), row.versionHigh(), row.versionLow(), columns);
-        table.put(slot, now);
-        if (!alike) {
-            changes.add(new RowChange(old, now));
-        }
+        return alike ? old : new Row(old.uuid(), row.versionHigh(), row.versionLow(), columns);
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.data.engine;
 
+import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.AtomSet;
 import dev.understudy.data.value.Datum;
@@ -18,16 +19,28 @@ public final class Footprint {
     private final Consumer<Atom> atomCounter = this::discountIfRecent;
     private long bytes;
 
-    private Footprint() {}
+    Footprint() {}
 
     /** The size of a database, in which a value that many rows share counts once. Reads every row. */
     public static long of(DatabaseSnapshot snapshot) {
         Footprint footprint = new Footprint();
         for (TableSnapshot table : snapshot.tables()) {
-            footprint.bytes += table.rowCount() * (1L + table.schema().indexes().size()) * SLOT_BYTES;
+            footprint.bytes += table.rowCount() * slotBytes(table.schema());
             table.forEach(footprint::count);
         }
         return footprint.bytes;
+    }
+
+    /** What a table needs for each row, beside the row. */
+    static long slotBytes(TableSchema table) {
+        return (1L + table.indexes().size()) * SLOT_BYTES;
+    }
+
+    /** The size of one more row, without the values that it shares with those measured before. */
+    long measure(Row row) {
+        long before = bytes;
+        count(row);
+        return bytes - before;
     }
 
     private void count(Row row) {

@@ -2,6 +2,7 @@ package dev.understudy.store.record;
 
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -143,12 +144,17 @@ public record CompactFile(String schemaLine, String rowsLine, long schemaOffset,
 
     /** Reads the rows. Their hash is not checked. */
     public Contents load(FileChannel channel, DatabaseSchema schema, UuidSource uuids) throws IOException {
+        return load(channel, schema, uuids, Predecessor.NONE);
+    }
+
+    /** Reads the rows, which will replace others. */
+    public Contents load(FileChannel channel, DatabaseSchema schema, UuidSource uuids, Predecessor predecessor) throws IOException {
         long rowsBytes = textBytes(rowsLine);
         if (rowsBytes >= RecordReader.LARGE_BYTES) {
             Database database = new Database(schema, uuids);
             try (LongWork work = LongWork.begin("reading " + schema.name(), lengthBytes());
                     LargeRecord rows = new LargeRecord(channel, rowsOffset(), rowsBytes, work)) {
-                LargeRecordLoader loader = new LargeRecordLoader(rows, database);
+                LargeRecordLoader loader = new LargeRecordLoader(rows, database, predecessor);
                 if (loader.read()) {
                     return contents(database, loader.ephemeral());
                 }

@@ -3,6 +3,7 @@ package dev.understudy.store.record;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonException;
@@ -30,6 +31,7 @@ public final class FileReplay {
     private final RecordIndex index;
     private final List<Fork> forks = new ArrayList<>();
     private final long memoryEnd;
+    private final Predecessor predecessor;
     private Database database;
     private long recordCount = 1;
     private long baseBytes;
@@ -57,16 +59,17 @@ public final class FileReplay {
      * @param known the schema, if it is known already, or null
      */
     public FileReplay(FileChannel channel, String name, UuidSource uuids, HistoryLimits limits, long memoryEnd, DatabaseSchema known) {
-        this(new RecordReader(channel, name, EnumSet.of(FileKind.STANDALONE)), uuids, limits, memoryEnd, known);
+        this(new RecordReader(channel, name, EnumSet.of(FileKind.STANDALONE)), uuids, limits, memoryEnd, known, Predecessor.NONE);
     }
 
-    /** Reads the file as far as a place, where a record ends, and applies all records; the schema is known. */
-    public FileReplay(FileChannel channel, String name, long end, UuidSource uuids, DatabaseSchema known) {
-        this(new RecordReader(channel, name, EnumSet.of(FileKind.STANDALONE), end), uuids, HistoryLimits.NONE, Long.MAX_VALUE, known);
+    /** Reads the file as far as a place, where a record ends, and applies all records, for contents that will replace others. */
+    public FileReplay(FileChannel channel, String name, long end, UuidSource uuids, DatabaseSchema known, Predecessor predecessor) {
+        this(new RecordReader(channel, name, EnumSet.of(FileKind.STANDALONE), end), uuids, HistoryLimits.NONE, Long.MAX_VALUE, known, predecessor);
     }
 
-    private FileReplay(RecordReader records, UuidSource uuids, HistoryLimits limits, long memoryEnd, DatabaseSchema known) {
+    private FileReplay(RecordReader records, UuidSource uuids, HistoryLimits limits, long memoryEnd, DatabaseSchema known, Predecessor predecessor) {
         this.records = records;
+        this.predecessor = predecessor;
         this.uuids = uuids;
         this.memoryEnd = memoryEnd;
         records.next();
@@ -159,7 +162,7 @@ public final class FileReplay {
         Position stated;
         EphemeralColumns named;
         try (LargeRecord record = records.large()) {
-            LargeRecordLoader snapshot = new LargeRecordLoader(record, database);
+            LargeRecordLoader snapshot = new LargeRecordLoader(record, database, predecessor);
             loaded = snapshot.read();
             stated = snapshot.position();
             named = snapshot.ephemeral();
@@ -192,6 +195,7 @@ public final class FileReplay {
             records.reject();
             throw e;
         }
+        predecessor.charge(changes);
         note(transactions.ephemeral());
         follow(transactions.position(), transactions.fork(), first, changes, transactions.provenance());
     }

@@ -2,6 +2,7 @@ package dev.understudy.store.record;
 
 import dev.understudy.data.engine.BulkLoad;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.ErrorTag;
@@ -27,10 +28,10 @@ final class LargeRecordLoader extends RecordWalk {
     private Position position;
     private EphemeralColumns ephemeral;
 
-    LargeRecordLoader(LargeRecord record, Database empty) {
+    LargeRecordLoader(LargeRecord record, Database empty, Predecessor predecessor) {
         super(record);
         this.database = empty;
-        this.load = new BulkLoad(empty);
+        this.load = new BulkLoad(empty, predecessor);
         this.rows = new RowReader(empty.schema(), empty.interner());
     }
 

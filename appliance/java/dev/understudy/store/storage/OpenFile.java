@@ -1,6 +1,7 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
@@ -69,7 +70,7 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
 
     /** The database as the file has it before a place, where a position is reached. */
     Database stateAt(Position position, long end, FileChannel present, DatabaseSchema schema) {
-        FileReplay replay = new FileReplay(present, name, end, uuids, schema);
+        FileReplay replay = new FileReplay(present, name, end, uuids, schema, Predecessor.NONE);
         if (replay.failure() != null) {
             throw replay.failure();
         } else if (!replay.applied().equals(position)) {

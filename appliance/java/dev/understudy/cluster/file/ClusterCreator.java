@@ -14,7 +14,10 @@ import dev.understudy.store.record.AppendBuffer;
 import dev.understudy.store.record.EphemeralColumns;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordWriter;
+import dev.understudy.store.record.StreamedRecord;
 import dev.understudy.store.storage.DatabaseCreator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +26,8 @@ import java.util.List;
 public final class ClusterCreator {
     /** The term and the index of the snapshot with which a cluster begins. */
     private static final long FIRST = 1;
+    /** More than any database in memory takes as text. */
+    private static final long HEADER_LIMIT_BYTES = 1L << 50;
 
     private final DatabaseCreator creator;
     private final UuidSource uuids;
@@ -53,43 +58,74 @@ public final class ClusterCreator {
      */
     public void create(Path file, DatabaseSchema schema, EphemeralColumns ephemeral, Contents contents, String localAddress, long electionTimerMs) {
         ClusterAddress.check(localAddress);
-        UuidAtom server = newUuid();
         long index = contents == null ? FIRST : FIRST + contents.reachedIndex();
-        JsonWriter header = new JsonWriter(4096);
-        writeUuid(header.beginObject(), "cluster_id", newUuid());
-        header.name("local_address").value(localAddress);
-        header.name("name").value(schema.name());
-        header.name("prev_data").beginArray().raw(schema.text());
-        writeContents(header, ephemeral, contents);
-        header.endArray();
-        writeUuid(header, "prev_eid", newUuid());
-        header.name("prev_index").value(index);
-        header.name("prev_servers").beginObject().uuidName(server.high(), server.low()).value(localAddress).endObject();
-        header.name("prev_term").value(FIRST);
-        writeUuid(header, "server_id", server);
-        AppendBuffer records = new AppendBuffer(FileKind.CLUSTERED);
-        records.add(header.endObject().toByteArray());
-        if (electionTimerMs > 0) {
-            JsonWriter timer = new JsonWriter().beginObject().name("election_timer").value(electionTimerMs);
-            records.add(timer.name("index").value(index + 1).name("term").value(FIRST).endObject().toByteArray());
-        }
-        creator.create(file, records);
+        creator.create(file, channel -> {
+            StreamedRecord record = new StreamedRecord(channel, FileKind.CLUSTERED, HEADER_LIMIT_BYTES);
+            new Header(record).write(schema, ephemeral, contents, localAddress, index);
+            if (electionTimerMs > 0) {
+                JsonWriter timer = new JsonWriter().beginObject().name("election_timer").value(electionTimerMs);
+                timer.name("index").value(index + 1).name("term").value(FIRST).endObject();
+                record = new StreamedRecord(channel, FileKind.CLUSTERED, timer.length());
+                record.add(timer.array(), 0, timer.length());
+                record.finish();
+            }
+        });
     }
 
-    private static void writeContents(JsonWriter writer, EphemeralColumns ephemeral, Contents contents) {
-        writer.beginObject();
-        ephemeral.write(writer);
-        if (contents != null) {
-            RecordWriter.writeMembers(writer, contents.dateMs(), null, contents.comment(), true);
-            for (TableSnapshot table : contents.rows().tables()) {
-                if (table.rowCount() > 0) {
-                    writer.name(table.schema().encodedName()).beginObject();
-                    table.forEach(row -> RecordWriter.writeRow(writer, table.schema(), row));
-                    writer.endObject();
+    /** The first record of a new cluster, which is written as its rows are encoded. */
+    private final class Header {
+        private final StreamedRecord record;
+        /** Begins with the last byte that is already written, from which it knows whether a comma is needed. */
+        private final JsonWriter text = new JsonWriter().put('\n');
+
+        Header(StreamedRecord record) {
+            this.record = record;
+        }
+
+        void write(DatabaseSchema schema, EphemeralColumns ephemeral, Contents contents, String localAddress, long index) throws IOException {
+            UuidAtom server = newUuid();
+            writeUuid(text.beginObject(), "cluster_id", newUuid());
+            text.name("local_address").value(localAddress);
+            text.name("name").value(schema.name());
+            text.name("prev_data").beginArray().raw(schema.text()).beginObject();
+            ephemeral.write(text);
+            if (contents != null) {
+                RecordWriter.writeMembers(text, contents.dateMs(), null, contents.comment(), true);
+                try {
+                    contents.rows().tables().stream().filter(table -> table.rowCount() > 0).forEach(this::writeTable);
+                } catch (UncheckedIOException e) {
+                    throw e.getCause();
                 }
             }
+            writeUuid(text.endObject().endArray(), "prev_eid", newUuid());
+            text.name("prev_index").value(index);
+            text.name("prev_servers").beginObject().uuidName(server.high(), server.low()).value(localAddress).endObject();
+            text.name("prev_term").value(FIRST);
+            writeUuid(text, "server_id", server);
+            text.endObject();
+            flush();
+            record.finish();
         }
-        writer.endObject();
+
+        private void writeTable(TableSnapshot table) {
+            text.name(table.schema().encodedName()).beginObject();
+            table.forEach(row -> {
+                RecordWriter.writeRow(text, table.schema(), row);
+                try {
+                    if (text.length() >= StreamedRecord.PIECE_BYTES) {
+                        flush();
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            text.endObject();
+        }
+
+        private void flush() throws IOException {
+            record.add(text.array(), 1, text.length() - 1);
+            text.beginPart(Integer.MAX_VALUE);
+        }
     }
 
     /**

@@ -4,6 +4,8 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.record.FileSpan;
+import dev.understudy.store.record.RecordOutline;
 
 /**
  * What a snapshot or a log entry of a cluster does to the database: an array of a schema and a transaction, either of which may be null. With both, the
@@ -61,6 +63,38 @@ public final class ClusterData {
         reader.skipValue();
         reader.nextElement();
         return orNull();
+    }
+
+    /** Where the schema and the transaction are in the file. Either may be null. */
+    public record Spans(FileSpan schema, FileSpan transaction) {}
+
+    /**
+     * Null unless it is a pair whose transaction is an object or null.
+     *
+     * @param record the text from which this was read
+     */
+    Spans spans(RecordOutline record) {
+        reader.seek(start);
+        if (reader.peek() != JsonToken.ARRAY) {
+            return null;
+        }
+        reader.beginArray();
+        if (!reader.nextElement()) {
+            return null;
+        }
+        FileSpan schema = skip(record);
+        if (!reader.nextElement() || reader.peek() != JsonToken.OBJECT && reader.peek() != JsonToken.NULL) {
+            return null;
+        }
+        FileSpan transaction = skip(record);
+        return reader.nextElement() ? null : new Spans(schema, transaction);
+    }
+
+    private FileSpan skip(RecordOutline record) {
+        boolean isNull = reader.peek() == JsonToken.NULL;
+        int from = reader.position();
+        reader.skipValue();
+        return isNull ? null : record.span(from, reader.position());
     }
 
     private void enter() {

@@ -3,6 +3,7 @@ package dev.understudy.cluster.file;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.record.RecordFile;
+import dev.understudy.store.record.RecordOutline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,10 +27,11 @@ public final class ClusterLog {
      *
      * @param number that of its record; 0 for the snapshot
      * @param id the id of its data; null when it has none
+     * @param data where that data is; null when it has none, or invalid data
      * @param servers null when it names none
      * @param electionTimerMs 0 when it names none
      */
-    public record Line(long number, long term, long index, UuidAtom id, SortedMap<UuidAtom, String> servers, long electionTimerMs) {}
+    public record Line(long number, long term, long index, UuidAtom id, ClusterData.Spans data, SortedMap<UuidAtom, String> servers, long electionTimerMs) {}
 
     private ClusterLog() {}
 
@@ -45,7 +47,7 @@ public final class ClusterLog {
         log.readHeader(file);
         try {
             for (long number = 1; file.next(); number++) {
-                log.add(number, ClusterReader.record(file.text()));
+                log.add(number, ClusterReader.outline(file));
             }
         } catch (OvsdbException e) {
             log.failure = e;
@@ -56,9 +58,10 @@ public final class ClusterLog {
 
     private void readHeader(RecordFile file) {
         boolean isOwn = file.beginsWith(EmbeddedSnapshot.PREFIX);
-        header = ClusterReader.header(file.text());
+        RecordOutline text = ClusterReader.outline(file);
+        header = ClusterReader.header(text.reader());
         if (header.origin() instanceof ClusterHeader.Member(var servers, ClusterHeader.Snapshot snapshot) && snapshot != null) {
-            lines.add(new Line(0, snapshot.term(), snapshot.index(), snapshot.data().id(), servers, snapshot.electionTimerMs()));
+            lines.add(new Line(0, snapshot.term(), snapshot.index(), snapshot.data().id(), snapshot.data().spans(text), servers, snapshot.electionTimerMs()));
             header = header.with(new ClusterHeader.Member(servers, null));
             vote = new Vote(snapshot.term(), null);
             commitIndex = snapshot.index();
@@ -66,14 +69,17 @@ public final class ClusterLog {
         }
     }
 
-    private void add(long number, ClusterRecord record) {
+    private void add(long number, RecordOutline text) {
+        ClusterRecord record = ClusterReader.record(text.reader());
         vote = vote.after(record);
         hasRun |= !(record instanceof ClusterRecord.Entry entry) || entry.data() != null || entry.electionTimerMs() == 0;
         if (record instanceof ClusterRecord.Entry entry) {
             while (!lines.isEmpty() && Long.compareUnsigned(lines.getLast().index, entry.index()) >= 0) {
                 lines.removeLast();
             }
-            lines.add(new Line(number, entry.term(), entry.index(), entry.data() == null ? null : entry.data().id(), entry.servers(), entry.electionTimerMs()));
+            ClusterData data = entry.data();
+            lines.add(new Line(number, entry.term(), entry.index(), data == null ? null : data.id(), data == null ? null : data.spans(text), entry.servers(),
+                    entry.electionTimerMs()));
             ownTerm = EntryMark.parse(entry.comment()) == null ? ownTerm : entry.term();
         } else if (record instanceof ClusterRecord.CommitIndex commit) {
             commitIndex = Math.max(commitIndex, commit.index());

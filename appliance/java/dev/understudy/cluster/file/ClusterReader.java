@@ -5,6 +5,8 @@ import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.JsonMembers;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.record.RecordFile;
+import dev.understudy.store.record.RecordOutline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,6 +25,28 @@ public final class ClusterReader {
     /** The first record, at which a reader stands. */
     public static ClusterHeader header(JsonReader reader) {
         return new ClusterReader(reader, "raft header").header();
+    }
+
+    /** The first record, which is the current one of a file. Needs little memory, because a long snapshot appears to have no rows. */
+    public static ClusterHeader header(RecordFile file) {
+        return header(outline(file).reader());
+    }
+
+    /** The current record of a file, in which a long transaction is left out. */
+    static RecordOutline outline(RecordFile file) {
+        return file.outline(ClusterReader::seekTransaction);
+    }
+
+    private static boolean seekTransaction(JsonReader reader) {
+        for (reader.beginObject(); reader.nextMember(); reader.skipValue()) {
+            if (reader.name().equals("prev_data") || reader.name().equals("data")) {
+                reader.beginArray();
+                reader.nextElement();
+                reader.skipValue();
+                return reader.nextElement() && reader.peek() == JsonToken.OBJECT;
+            }
+        }
+        return false;
     }
 
     /** Another record, at which a reader stands. */

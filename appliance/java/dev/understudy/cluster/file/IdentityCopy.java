@@ -51,7 +51,7 @@ public final class IdentityCopy {
     /** A standalone file may have replaced the member's on purpose, so it is never exchanged for the copy. */
     private static boolean isStandaloneOrIntact(Path file) {
         try (RecordFile records = RecordFile.open(file, EnumSet.allOf(FileKind.class))) {
-            return records.next() && (records.kind() != FileKind.CLUSTERED || records.text() != null);
+            return records.next() && (records.kind() != FileKind.CLUSTERED || ClusterReader.outline(records) != null);
         } catch (OvsdbException unreadable) {
             return false;
         }

@@ -4,7 +4,6 @@ import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
@@ -13,16 +12,18 @@ import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LogFile;
 import dev.understudy.store.record.AppendBuffer;
+import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.FileReplay;
+import dev.understudy.store.record.FileSpan;
 import dev.understudy.store.record.HistoryLimits;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RecordFile;
 import dev.understudy.store.record.SnapshotWriter;
+import dev.understudy.store.record.StreamedRecord;
 import dev.understudy.store.storage.DatabaseCreator;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -56,90 +57,79 @@ public final class StandaloneExtract {
         if (!(log.header().origin() instanceof ClusterHeader.Member)) {
             throw new OvsdbException(ErrorTag.OVSDB_ERROR, clustered + ": the server has not joined its cluster yet; use another member's file");
         }
-        List<Long> numbers = log.lines().stream().filter(line -> line.index() <= upToIndex && line.id() != null).map(ClusterLog.Line::number).toList();
-        creator.create(standalone, channel -> new Writing(clustered.toString(), channel, dateMs).write(file, numbers));
+        List<ClusterLog.Line> lines = log.lines().stream().filter(line -> line.index() <= upToIndex && line.id() != null).toList();
+        creator.create(standalone, channel -> new Writing(clustered.toString(), file, channel, dateMs).write(lines));
     }
 
-    /** The writing of one file. */
+    /** The writing of one file. Transactions are copied as they stand, so a value that was written with all its digits keeps them. */
     private final class Writing {
         private final String name;
+        private final RecordFile source;
         private final FileChannel channel;
         private final long dateMs;
-        private LogFile log;
+        private final AppendBuffer unwritten = new AppendBuffer();
+        private boolean hasSchema;
 
-        Writing(String name, FileChannel channel, long dateMs) {
+        Writing(String name, RecordFile source, FileChannel channel, long dateMs) {
             this.name = name;
+            this.source = source;
             this.channel = channel;
             this.dateMs = dateMs;
         }
 
-        void write(RecordFile file, List<Long> numbers) throws IOException {
-            int done = 0;
-            file.rewind();
-            for (long number = 0; done < numbers.size() && file.next(); number++) {
-                if (number == numbers.get(done)) {
-                    done++;
-                    write(data(file, number), number);
+        void write(List<ClusterLog.Line> lines) throws IOException {
+            for (ClusterLog.Line line : lines) {
+                if (line.data() == null) {
+                    throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + line.number() + " has invalid data"
+                            + "; the file is damaged, so use another member's");
                 }
+                write(line.data());
             }
-            if (log == null) {
+            if (!hasSchema) {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the log holds no schema, so it has no data; use another member's file");
             }
+            flush();
         }
 
-        private ClusterData data(RecordFile file, long number) {
-            if (number == 0) {
-                return ((ClusterHeader.Member) ClusterReader.header(file.text()).origin()).snapshot().data();
+        private void write(ClusterData.Spans data) throws IOException {
+            DatabaseSchema schema = data.schema() == null ? null : SchemaReader.read(new JsonReader(source.read(data.schema())));
+            if (schema != null && hasSchema && data.transaction() == null) {
+                flush();
+                convert(schema);
+            } else if (schema != null) {
+                channel.truncate(0);
+                unwritten.truncate(0);
+                unwritten.add(schema.text());
+                hasSchema = true;
             }
-            return ((ClusterRecord.Entry) ClusterReader.record(file.text())).data();
+            if (data.transaction() != null) {
+                append(data.transaction());
+            }
         }
 
-        private void write(ClusterData data, long number) throws IOException {
-            if (!data.isPair()) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + number + " has invalid data"
-                        + "; the file is damaged, so use another member's");
-            }
-            JsonReader schemaText = data.schema();
-            DatabaseSchema schema = schemaText == null ? null : SchemaReader.read(schemaText);
-            JsonReader transaction = data.transaction();
-            if (transaction == null) {
-                if (schema != null && log == null) {
-                    begin(schema);
-                } else if (schema != null) {
-                    convert(schema);
-                }
-                return;
-            }
-            if (transaction.peek() != JsonToken.OBJECT) {
-                throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": record " + number + " has invalid data"
-                        + "; the file is damaged, so use another member's");
-            }
-            if (schema != null) {
-                begin(schema);
-            }
-            append(textOf(data.transaction()));
-        }
-
-        /** The next value as it stands: a value that was written with all its digits keeps them. */
-        private static byte[] textOf(JsonReader reader) {
-            int start = reader.position();
-            reader.skipValue();
-            return Arrays.copyOfRange(reader.text(), start, reader.position());
-        }
-
-        private void begin(DatabaseSchema schema) throws IOException {
-            channel.truncate(0);
-            log = new LogFile(disk, Path.of(name), channel, 0, null);
-            append(schema.text());
-        }
-
-        private void append(byte[] record) throws IOException {
-            if (log == null) {
+        private void append(FileSpan transaction) throws IOException {
+            if (!hasSchema) {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, name + ": the log begins without a schema; the file is damaged, so use another member's");
             }
-            AppendBuffer buffer = new AppendBuffer();
-            buffer.add(record);
-            log.write(buffer.bytes(), buffer.length());
+            long lengthBytes = transaction.lengthBytes();
+            if (unwritten.length() + lengthBytes > StreamedRecord.PIECE_BYTES) {
+                flush();
+            }
+            if (lengthBytes <= StreamedRecord.PIECE_BYTES) {
+                unwritten.add(source.read(transaction));
+                return;
+            }
+            StreamedRecord record = new StreamedRecord(channel, FileKind.STANDALONE, lengthBytes);
+            for (long done = 0; done < lengthBytes; done += StreamedRecord.PIECE_BYTES) {
+                byte[] piece = source.read(new FileSpan(transaction.offset() + done, Math.min(StreamedRecord.PIECE_BYTES, lengthBytes - done)));
+                record.add(piece, 0, piece.length);
+            }
+            record.finish();
+        }
+
+        private void flush() throws IOException {
+            new LogFile(disk, Path.of(name), channel, channel.size(), null).write(unwritten.bytes(), unwritten.length());
+            unwritten.truncate(0);
         }
 
         /** Reads what was written so far, and writes it anew under another schema. */
@@ -151,9 +141,8 @@ public final class StandaloneExtract {
             Database converted = Conversion.convert(replay.database().snapshot(), schema, uuids);
             Position position = replay.chain().advance(schema.text(), 0, schema.text().length);
             channel.truncate(0);
-            long length = new SnapshotWriter(channel, false, replay.ephemeral().in(schema))
+            new SnapshotWriter(channel, false, replay.ephemeral().in(schema))
                     .write(converted.snapshot(), List.of(), position, CONVERTED, dateMs, 1);
-            log = new LogFile(disk, Path.of(name), channel, length, null);
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.disk.LogFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -183,6 +184,47 @@ public final class RecordFile implements AutoCloseable {
         }
         text.seek(start);
         return text;
+    }
+
+    /**
+     * As {@link #text}, but of a large record one object is left out, so that little memory is needed.
+     *
+     * @param seek moves a reader from the beginning of the record to that object, or returns false
+     */
+    public RecordOutline outline(Predicate<JsonReader> seek) {
+        RecordOutline outline = records.isLarge() ? outlineLarge(seek) : null;
+        return outline != null ? outline : new RecordOutline(text(), start, records.end() - records.header().length(), null);
+    }
+
+    /** Null if the record has to be read as a whole, which also finds the right words for an error. */
+    private RecordOutline outlineLarge(Predicate<JsonReader> seek) {
+        records.skip();
+        FileSpan whole = new FileSpan(records.end() - records.header().length(), records.header().length());
+        try (LargeRecord record = records.large()) {
+            FileSpan object = RecordOutline.find(record, whole.offset(), seek);
+            records.finishLarge(record);
+            if (object == null) {
+                return null;
+            }
+            RecordOutline outline = RecordOutline.around(channel, whole, object);
+            outline.reader().skipValue();
+            outline.reader().expectEnd();
+            outline.reader().seek(0);
+            return outline;
+        } catch (JsonException malformed) {
+            return null;
+        } catch (IOException e) {
+            throw records.readError(e);
+        }
+    }
+
+    /** Reads a part of the file again. No hash is checked. */
+    public byte[] read(FileSpan span) {
+        try {
+            return LogFile.read(channel, span.offset(), Math.toIntExact(span.lengthBytes()));
+        } catch (IOException e) {
+            throw records.readError(e);
+        }
     }
 
     private JsonReader checked(JsonReader whole) {

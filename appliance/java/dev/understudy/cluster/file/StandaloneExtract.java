@@ -1,7 +1,6 @@
 package dev.understudy.cluster.file;
 
 import dev.understudy.data.engine.Conversion;
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -138,11 +137,11 @@ public final class StandaloneExtract {
             if (replay.failure() != null) {
                 throw replay.failure();
             }
-            Database converted = Conversion.convert(replay.database().snapshot(), schema, uuids);
+            Conversion conversion = Conversion.prepare(replay.database(), schema);
             Position position = replay.chain().advance(schema.text(), 0, schema.text().length);
             channel.truncate(0);
             new SnapshotWriter(channel, false, replay.ephemeral().in(schema))
-                    .write(converted.snapshot(), List.of(), position, CONVERTED, dateMs, 1);
+                    .write(conversion.contents(), List.of(), position, CONVERTED, dateMs, 1);
         }
     }
 }

@@ -4,8 +4,6 @@ import dev.understudy.cluster.raft.Entry;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.data.engine.Conversion;
-import dev.understudy.data.engine.Database;
-import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
@@ -41,9 +39,8 @@ final class ClusterConversion {
     private final CommitProgress progress;
     private final ClusterStateMachine copy;
     private final MemberSupervisor supervisor;
-    private final UuidSource uuids;
     /** What this server has tried last, and where; or null. */
-    private Database tried;
+    private Conversion tried;
     private UuidAtom triedAt;
     /** Who waits for that; or null. */
     private Wish asked;
@@ -67,14 +64,12 @@ final class ClusterConversion {
         }
     }
 
-    ClusterConversion(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, ClusterStateMachine copy, MemberSupervisor supervisor,
-            UuidSource uuids) {
+    ClusterConversion(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, ClusterStateMachine copy, MemberSupervisor supervisor) {
         this.self = self;
         this.writer = writer;
         this.progress = progress;
         this.copy = copy;
         this.supervisor = supervisor;
-        this.uuids = uuids;
     }
 
     /**
@@ -120,7 +115,7 @@ final class ClusterConversion {
                 retry(wish, "cannot convert the database: earlier transactions are not committed yet; check \"understudy status\" and try again");
             } else {
                 requireLasting(wish.schema);
-                tried = Conversion.convert(copy.database().snapshot(), wish.schema, uuids);
+                tried = Conversion.prepare(copy.database(), wish.schema, writer.budget(), wish.before.dataBytes());
                 triedAt = progress.committed().id();
                 transactor.setPaused(true);
                 asked = wish;
@@ -128,6 +123,7 @@ final class ClusterConversion {
                     passOn(wish);
                 } else if (!propose(new Entry.Conversion(progress.leading(), triedAt, wish.schema.text()))) {
                     asked = null;
+                    tried = null;
                     retry(wish, "cannot convert the database: the cluster has no stable leader; check \"understudy status\" and try again");
                 }
             }
@@ -168,6 +164,7 @@ final class ClusterConversion {
             return;
         } else if (progress.leading() != 0) {
             asked = null;
+            tried = null;
             writer.execution().executeLong(() -> attempt(wish));
             return;
         }
@@ -220,6 +217,7 @@ final class ClusterConversion {
     void termBegan() {
         Wish wish = asked;
         asked = null;
+        tried = null;
         if (wish != null) {
             writer.execution().executeLong(() -> attempt(wish));
         }
@@ -228,12 +226,14 @@ final class ClusterConversion {
     /** The log says that a database is converted; returns what it is then. */
     LoggedDatabase apply(LoggedDatabase log, byte[] schemaText) {
         boolean isTried = tried != null && log.position().id().equals(triedAt) && Arrays.equals(tried.schema().text(), schemaText);
-        Database converted = isTried ? tried
-                : Conversion.convert(log.database().snapshot(), SchemaReader.read(new JsonReader(schemaText)), uuids);
-        Position position = log.positionAfterConversion(converted.schema());
+        // A member cannot refuse what is committed.
+        Conversion conversion = isTried ? tried : Conversion.prepare(log.database(), SchemaReader.read(new JsonReader(schemaText)));
+        Position position = log.positionAfterConversion(conversion.schema());
         convertedIndex = position.index();
         tried = null;
-        return new LoggedDatabase(converted, log.ephemeral().in(converted.schema()), position);
+        // Caches would keep the old rows in memory.
+        writer.budget().dropCaches();
+        return new LoggedDatabase(conversion.apply(), log.ephemeral().in(conversion.schema()), position);
     }
 
     /** Another database is served now; returns whether who waits for that tells everybody. */

@@ -120,7 +120,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.compaction = new ClusterCompaction(writer, supervisor, availability::isAvailable, means.onCompacted());
         this.copy = new ClusterStateMachine(new CopyOwner(), writer, progress, new Proposals(supervisor::member, this::proposeLater), compaction, outgoing,
                 incoming);
-        this.conversion = new ClusterConversion(self, writer, progress, copy, supervisor, uuids);
+        this.conversion = new ClusterConversion(self, writer, progress, copy, supervisor);
         Database place = new Database(ServedDatabase.placeFor(self.database()), uuids);
         copy.begin(new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)), 0, 0);
         install(place, UuidAtom.ZERO);

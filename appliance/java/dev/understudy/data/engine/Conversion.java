@@ -1,107 +1,105 @@
 package dev.understudy.data.engine;
 
-import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.schema.ColumnSchema;
-import dev.understudy.data.schema.ColumnType;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.schema.DatabaseSchema;
-import dev.understudy.data.schema.DatumReader;
-import dev.understudy.data.schema.DatumWriter;
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.data.schema.TableSchema;
-import dev.understudy.data.value.Datum;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Brings the contents of a database under another schema (the "convert" request of ovsdb-server(7)). Tables and columns that the new schema
  * lacks are dropped, its new columns have their defaults, all other contents are read again under their new types: so an integer becomes a real or a set of
  * integers, and whatever a type does not allow is an error. Rows keep their UUIDs and get new versions. Garbage is collected and weak references to
  * missing rows are removed, as by a commit.
+ *
+ * <p>The database is never in memory twice. {@link #prepare} finds every error without keeping a converted row, so {@link #apply} cannot fail, and releases
+ * the old rows as it makes the new ones. Both take a time in proportion to the database. Call them on its writer, with no change in between.
  */
 public final class Conversion {
-    private final DatabaseSnapshot from;
-    private final DatabaseSchema schema;
-    private final UuidSource uuids;
+    /** How far the result may exceed the data limit. New columns make every row a little larger, and a full database must be able to take an upgrade. */
+    private static final int OVER_LIMIT_PERCENT = 10;
 
-    private Conversion(DatabaseSnapshot from, DatabaseSchema schema, UuidSource uuids) {
-        this.from = from;
-        this.schema = schema;
-        this.uuids = uuids;
+    private final Database source;
+    private final Database target;
+    /** By index in the new schema. */
+    private final List<TableConversion> tables;
+    private final long growthBytes;
+
+    private Conversion(Database source, DatabaseSchema schema, LongConsumer charge) {
+        this.source = source;
+        this.target = source.emptyUnder(schema);
+        this.tables = TableConversion.of(source.snapshot(), target);
+        this.growthBytes = new ConversionCheck(source, tables, charge).run();
     }
 
     /**
-     * A new database with the contents of another. Takes a time in proportion to them, and may be called by any thread.
+     * Prepares a conversion however much memory it takes. The database stays as it is.
      *
-     * @param uuids where versions come from, now and for later transactions of the new database
      * @throws OvsdbException when the contents do not fit the new schema: the first such value, or what a commit of all rows would say
      */
-    public static Database convert(DatabaseSnapshot from, DatabaseSchema schema, UuidSource uuids) {
-        return new Conversion(from, schema, uuids).run();
+    public static Conversion prepare(Database database, DatabaseSchema schema) {
+        return new Conversion(database, schema, _ -> { });
     }
 
-    private Database run() {
-        Database converted = new Database(schema, uuids);
-        BulkLoad load = new BulkLoad(converted);
-        for (TableSnapshot table : from.tables()) {
-            TableSchema next = schema.table(table.schema().name());
-            if (next != null) {
-                RowConverter converter = new RowConverter(table.schema(), next, converted);
-                table.forEach(row -> load.add(next, row.uuid(), converter.convert(row)));
-            }
+    /**
+     * The same for a conversion that may still be refused.
+     *
+     * @param dataBytes what the budget is charged for the rows of this database
+     * @throws OvsdbException also "resources exhausted", when the work or its result does not fit
+     */
+    public static Conversion prepare(Database database, DatabaseSchema schema, MemoryBudget budget, long dataBytes) {
+        try (Reservation reservation = budget.reserve("the conversion")) {
+            Conversion conversion = new Conversion(database, schema, reservation::grow);
+            conversion.requireWithin(budget.dataLimitBytes(), budget.bytes(Use.DATA) - dataBytes);
+            reservation.shrink(reservation.bytes());
+            reservation.grow(conversion.growthBytes);
+            // They would keep the old rows in memory.
+            budget.dropCaches();
+            return conversion;
+        } catch (NoRoomException e) {
+            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, e.getMessage());
         }
-        return load.finish() ? converted : corrected(converted);
     }
 
-    /** The rows of a database that breaks constraints, after a commit of them all. */
-    private Database corrected(Database rows) {
-        Database corrected = new Database(schema, uuids);
-        Transaction transaction = new Transaction(corrected);
-        for (TableSchema table : schema.tables()) {
-            rows.forEachRow(table, row -> transaction.insert(table, row.uuid(), row.copyColumns()));
+    private void requireWithin(long limitBytes, long othersBytes) {
+        long bytes = othersBytes + Footprint.of(contents());
+        if (bytes > limitBytes + limitBytes / 100 * OVER_LIMIT_PERCENT && bytes > othersBytes + Footprint.of(source.snapshot())) {
+            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "after the conversion the databases would take " + bytes
+                    + " bytes of memory, and exceed their limit of " + limitBytes + " bytes; delete rows, or restart the server with "
+                    + MemoryBudget.LARGER_HEAP);
         }
-        transaction.commit();
-        return corrected;
     }
 
-    /** What happens to each column of one table. */
-    private static final class RowConverter {
-        private final Database target;
-        private final Datum[] defaults;
-        private final List<Step> steps = new ArrayList<>();
+    public DatabaseSchema schema() {
+        return target.schema();
+    }
 
-        /**
-         * One column that both schemas have.
-         *
-         * @param type what to read the contents under, or null when they are taken over as they are
-         */
-        private record Step(int from, int to, ColumnType type) {}
+    /** The result, whose rows are converted whenever they are read. Valid until {@link #apply}. */
+    public DatabaseSnapshot contents() {
+        return new DatabaseSnapshot(schema(), tables.stream().map(TableConversion::contents).toList());
+    }
 
-        RowConverter(TableSchema from, TableSchema to, Database target) {
-            this.target = target;
-            this.defaults = to.columns().stream().map(ColumnSchema::defaultDatum).toArray(Datum[]::new);
-            for (ColumnSchema column : from.columns()) {
-                ColumnSchema next = to.column(column.name());
-                if (next != null) {
-                    boolean same = column.type().equals(next.type());
-                    steps.add(new Step(column.index(), next.index(), same ? null : next.type()));
-                }
+    /** Moves the rows into a new database. The old one is good only for {@link Database#snapshot} afterwards. Call once. */
+    public Database apply() {
+        List<TableSnapshot> former = new ArrayList<>(source.snapshot().tables());
+        source.clear();
+        BulkLoad load = new BulkLoad(target);
+        for (TableConversion table : tables) {
+            if (table.from() != null) {
+                // The snapshot would keep the old rows in memory.
+                former.set(table.from().index(), null);
+                former.set(table.from().index(), table.move());
             }
         }
-
-        Datum[] convert(Row row) {
-            Datum[] columns = defaults.clone();
-            for (Step step : steps) {
-                Datum contents = row.get(step.from());
-                columns[step.to()] = step.type() == null ? contents : convert(contents, step.type());
-            }
-            return columns;
+        source.setFormerContents(new DatabaseSnapshot(source.schema(), List.copyOf(former)));
+        if (!load.finish()) {
+            throw new IllegalStateException("the converted database " + schema().name() + " breaks a constraint that was checked");
         }
-
-        private Datum convert(Datum contents, ColumnType type) {
-            JsonWriter text = new JsonWriter();
-            DatumWriter.write(text, contents);
-            return new DatumReader(new JsonReader(text.array(), 0, text.length()), null, target.interner()).read(type);
-        }
+        return target;
     }
 }

@@ -17,11 +17,17 @@ public final class Database {
     private final UuidSource uuids;
     private final Interner interner;
     private long atomCount;
+    /** The last contents, once a conversion has taken the rows; else null. */
+    private DatabaseSnapshot formerContents;
 
     public Database(DatabaseSchema schema, UuidSource uuids) {
+        this(schema, uuids, new Interner(INTERNED_VALUES));
+    }
+
+    private Database(DatabaseSchema schema, UuidSource uuids, Interner interner) {
         this.schema = schema;
         this.uuids = uuids;
-        this.interner = new Interner(INTERNED_VALUES);
+        this.interner = interner;
         this.tables = schema.tables().stream().map(table -> new Table(table, schema)).toArray(Table[]::new);
     }
 
@@ -35,6 +41,20 @@ public final class Database {
     /** A snapshot of this database as one on which any one thread may execute requests that change nothing. All rows are looked at one by one there. */
     public Database readOnlyView(DatabaseSnapshot snapshot) {
         return new Database(snapshot, this);
+    }
+
+    /** An empty database of another schema, whose rows share values with these. */
+    Database emptyUnder(DatabaseSchema other) {
+        return new Database(other, uuids, interner);
+    }
+
+    /** Releases all rows and indexes, for a {@link Conversion}. */
+    void clear() {
+        java.util.Arrays.setAll(tables, index -> new Table(tables[index].schema(), schema));
+    }
+
+    void setFormerContents(DatabaseSnapshot contents) {
+        formerContents = contents;
     }
 
     public DatabaseSchema schema() {
@@ -80,7 +100,7 @@ public final class Database {
 
     /** The contents as they are now; takes a time that does not depend on their size. */
     public DatabaseSnapshot snapshot() {
-        return new DatabaseSnapshot(schema, java.util.Arrays.stream(tables).map(Table::snapshot).toList());
+        return formerContents != null ? formerContents : new DatabaseSnapshot(schema, java.util.Arrays.stream(tables).map(Table::snapshot).toList());
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.understudy.data.engine.Transaction.TableEdits;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.AtomMap;
 import dev.understudy.data.value.AtomSet;
@@ -70,9 +71,7 @@ final class ReferenceIntegrity {
                 if (!gained) {
                     throw new IllegalStateException("a strong reference pointed to no row: " + target + " of table " + table.schema().name());
                 }
-                throw new OvsdbException(ErrorTag.REFERENTIAL_INTEGRITY_VIOLATION, "Table " + edit.table.schema().name() + " column "
-                        + column.name() + " row " + edit.after().uuid() + " references nonexistent row " + target + " in table "
-                        + table.schema().name() + ".");
+                throw dangling(edit.table.schema(), column, edit.after().uuid(), table.schema(), target);
             }
             slot = deleted.slot;
         }
@@ -80,6 +79,11 @@ final class ReferenceIntegrity {
         if (!gained && !table.schema().isRoot() && table.strongReferences(slot) == 0) {
             suspects.add(new RowEdit(table, slot, null));
         }
+    }
+
+    static OvsdbException dangling(TableSchema table, ColumnSchema column, UuidAtom row, TableSchema targetTable, UuidAtom target) {
+        return new OvsdbException(ErrorTag.REFERENTIAL_INTEGRITY_VIOLATION, "Table " + table.name() + " column " + column.name() + " row " + row
+                + " references nonexistent row " + target + " in table " + targetTable.name() + ".");
     }
 
     private void addCount(Table table, int slot, int delta) {
@@ -273,8 +277,11 @@ final class ReferenceIntegrity {
     private OvsdbException emptied(Table table, int slot, ColumnSchema column, Row row, List<Atom> targets) {
         TableEdits edits = transaction.edits(table.index());
         RowEdit edit = edits == null ? null : edits.find(slot);
-        String where = "column \"" + column.name() + "\" in \"" + table.schema().name() + "\" row " + row.uuid()
-                + (edit != null && edit.before == null ? " (inserted within this transaction)" : "");
+        return emptied(table.schema(), column, row.uuid(), edit != null && edit.before == null, targets);
+    }
+
+    static OvsdbException emptied(TableSchema table, ColumnSchema column, UuidAtom row, boolean isInserted, List<Atom> targets) {
+        String where = "column \"" + column.name() + "\" in \"" + table.name() + "\" row " + row + (isInserted ? " (inserted within this transaction)" : "");
         // The peer's words, with its spelling: scripts compare them.
         return new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, targets.contains(UuidAtom.ZERO)
                 ? "Weak reference " + where + " contained all-zeros UUID (probably as the default value for this column) but deleting this value"

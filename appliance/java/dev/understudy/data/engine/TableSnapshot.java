@@ -2,6 +2,7 @@ package dev.understudy.data.engine;
 
 import dev.understudy.data.schema.TableSchema;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * The rows of one table at one moment. Immutable; any thread may read it. Its pages keep their identity from one snapshot to the next as long as no row in
@@ -9,13 +10,27 @@ import java.util.function.Consumer;
  */
 public final class TableSnapshot {
     private final TableSchema schema;
+    /** Null if they are computed. */
     private final Row[][] pages;
+    private final int pageCount;
+    private final IntFunction<Row[]> computer;
     private final int rowCount;
 
     TableSnapshot(TableSchema schema, Row[][] pages, int rowCount) {
+        this(schema, pages, pages.length, null, rowCount);
+    }
+
+    private TableSnapshot(TableSchema schema, Row[][] pages, int pageCount, IntFunction<Row[]> computer, int rowCount) {
         this.schema = schema;
         this.pages = pages;
+        this.pageCount = pageCount;
+        this.computer = computer;
         this.rowCount = rowCount;
+    }
+
+    /** A snapshot whose pages and rows are not in memory, but are new objects whenever they are read. It cannot execute requests. */
+    static TableSnapshot computed(TableSchema schema, int pageCount, IntFunction<Row[]> computer, int rowCount) {
+        return new TableSnapshot(schema, null, pageCount, computer, rowCount);
     }
 
     public TableSchema schema() {
@@ -31,17 +46,17 @@ public final class TableSnapshot {
     }
 
     public int pageCount() {
-        return pages.length;
+        return pageCount;
     }
 
     /** A page of rows; unused places are null. Must not be changed. */
     public Row[] page(int index) {
-        return pages[index];
+        return pages != null ? pages[index] : computer.apply(index);
     }
 
     public void forEach(Consumer<? super Row> consumer) {
-        for (Row[] page : pages) {
-            for (Row row : page) {
+        for (int index = 0; index < pageCount; index++) {
+            for (Row row : page(index)) {
                 if (row != null) {
                     consumer.accept(row);
                 }

@@ -228,11 +228,14 @@ public final class Transaction {
 
     private void checkRowCounts() {
         for (TableEdits edits : touched) {
-            TableSchema schema = edits.table.schema();
-            if (edits.table.rowCount() > schema.maxRows()) {
-                throw new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, "transaction causes \"" + schema.name() + "\" table to contain "
-                        + edits.table.rowCount() + " rows, greater than the schema-defined limit of " + schema.maxRows() + " row(s)");
-            }
+            checkRowCount(edits.table.schema(), edits.table.rowCount());
+        }
+    }
+
+    static void checkRowCount(TableSchema schema, int rowCount) {
+        if (rowCount > schema.maxRows()) {
+            throw new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, "transaction causes \"" + schema.name() + "\" table to contain "
+                    + rowCount + " rows, greater than the schema-defined limit of " + schema.maxRows() + " row(s)");
         }
     }
 

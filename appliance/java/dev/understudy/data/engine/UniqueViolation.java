@@ -9,19 +9,27 @@ import java.util.List;
 
 /** The error for two rows that agree in all columns of an index, with the history of both. */
 final class UniqueViolation {
+    private static final String INSERTED = "was inserted by this transaction.";
+
     private UniqueViolation() {}
 
-    /** Names the rows in an order that depends on what they hold, not on which was there first: so the same mistake gives the same text. */
     static OvsdbException of(Transaction.TableEdits edits, int index, RowEdit edit, int otherSlot) {
         Table table = edits.table;
         List<ColumnSchema> columns = table.schema().indexes().get(index);
-        Row row = edit.after();
-        Row other = table.row(otherSlot);
+        return of(table.schema(), columns, edit.after(), history(edit, columns), table.row(otherSlot), history(edits.find(otherSlot), columns));
+    }
+
+    static OvsdbException ofInserted(TableSchema table, int index, Row row, Row other) {
+        return of(table, table.indexes().get(index), row, INSERTED, other, INSERTED);
+    }
+
+    /** Names the rows in an order that depends on what they hold, not on which was there first: so the same mistake gives the same text. */
+    private static OvsdbException of(TableSchema table, List<ColumnSchema> columns, Row row, String history, Row other, String otherHistory) {
         String names = enumeration(columns.stream().map(column -> '"' + column.name() + '"').toList());
-        String one = ", with UUID " + row.uuid() + ", " + history(edit, columns);
-        String another = ", with UUID " + other.uuid() + ", " + history(edits.find(otherSlot), columns);
-        boolean isFirst = compare(table.schema(), row, other) >= 0;
-        return new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, "Transaction causes multiple rows in \"" + table.schema().name()
+        String one = ", with UUID " + row.uuid() + ", " + history;
+        String another = ", with UUID " + other.uuid() + ", " + otherHistory;
+        boolean isFirst = compare(table, row, other) >= 0;
+        return new OvsdbException(ErrorTag.CONSTRAINT_VIOLATION, "Transaction causes multiple rows in \"" + table.name()
                 + "\" table to have identical values (" + values(row, columns) + ") for index on column" + (columns.size() > 1 ? "s " : " ")
                 + names + ".  First row" + (isFirst ? one : another) + "  Second row" + (isFirst ? another : one));
     }
@@ -47,7 +55,7 @@ final class UniqueViolation {
         if (edit == null || edit.before != null && edit.after().sameContents(edit.before)) {
             return "existed in the database before this transaction and was not modified by the transaction.";
         } else if (edit.before == null) {
-            return "was inserted by this transaction.";
+            return INSERTED;
         } else if (columns.stream().noneMatch(column -> edit.after().differsIn(column.index(), edit.before))) {
             return "existed in the database before this transaction, which modified some of the row's columns but not any columns in this index.";
         }

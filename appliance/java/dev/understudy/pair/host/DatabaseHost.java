@@ -1,7 +1,6 @@
 package dev.understudy.pair.host;
 
 import dev.understudy.data.engine.Conversion;
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.monitor.History;
@@ -496,8 +495,8 @@ public final class DatabaseHost implements AutoCloseable {
     }
 
     private void convert(DatabaseSchema schema) {
-        Database converted = Conversion.convert(file.database().snapshot(), schema, uuids);
-        Position position = file.convert(converted, "converted by ovsdb-server", options.tape().dateMs());
+        Conversion conversion = Conversion.prepare(file.database(), schema, threads.budget(), served.dataBytes());
+        Position position = file.convert(conversion, "converted by ovsdb-server", options.tape().dateMs());
         succeed(position);
         model.execution().transactor().gate().showAhead(position.index());
         copy.converted(position);

@@ -1,6 +1,5 @@
 package dev.understudy.server.session;
 
-import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
@@ -17,8 +16,6 @@ import org.slf4j.LoggerFactory;
 /** A client's request that a database be brought under another schema; until it is answered, the client's other requests wait. On the client's I/O loop. */
 final class SchemaConversion {
     private static final Logger LOG = LoggerFactory.getLogger("ovsdb_jsonrpc_server");
-    /** Beside the converted rows, a cluster holds their text, as a whole and in the entries of its log. */
-    private static final int CLUSTER_COPIES = 3;
 
     private final Sessions all;
     private final Session session;
@@ -42,12 +39,6 @@ final class SchemaConversion {
             throw readOnly(database);
         }
         DatabaseSchema schema = newSchema(params, request, database);
-        long neededBytes = database.dataBytes() * (database.model().lagEntries() < 0 ? 1 : CLUSTER_COPIES);
-        if (!connection.account().budget().makeRoom(neededBytes)) {
-            throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the conversion needs " + neededBytes
-                    + " bytes of free memory, which the server lacks; the database is unchanged; "
-                    + "restart the server with " + MemoryBudget.LARGER_HEAP);
-        }
         session.pause();
         all.means().converter().convert(database, schema, connection::hasEnded).whenComplete((nothing, failure) -> connection.execute(() -> {
             // Who comes after the reply, perhaps because of it, has seen nothing else.

@@ -1,6 +1,7 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
@@ -403,12 +404,12 @@ public final class DatabaseFile implements AutoCloseable {
      * Replaces the file by one with another schema and the same database converted to it. Takes a time that grows with the database; the
      * writer must not change the database meanwhile.
      *
-     * @param converted the database, still empty of history
+     * @param conversion of {@link #database}; it is applied once the new file is in place
      * @return the position after the conversion, which clients of the old schema do not know. The new file may not last if {@link #failure} says so
      * @throws OvsdbException when it failed; the file is then as it was
      */
-    public Position convert(Database converted, String comment, long dateMs) {
-        return rewriting.convert(converted, comment, dateMs, columnDiffs);
+    public Position convert(Conversion conversion, String comment, long dateMs) {
+        return rewriting.convert(conversion, comment, dateMs, columnDiffs);
     }
 
     /** The position that {@link #convert} to a schema would lead to now. */

@@ -1,7 +1,6 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.Conversion;
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -66,18 +65,14 @@ public final class DatabaseRewriter {
 
     /** Converts the database of a file to another schema. */
     public void convert(Path file, DatabaseSchema schema, Remark remark) {
-        inPlace(file, database -> database.convert(converted(database, schema), remark.comment(), remark.dateMs()));
+        inPlace(file, database -> database.convert(Conversion.prepare(database.database(), schema), remark.comment(), remark.dateMs()));
     }
 
     /** Writes the database of a file, converted to another schema, to another file, in place of what that may hold. */
     public void convert(Path file, DatabaseSchema schema, Path target, Remark remark) {
         try (DatabaseFile database = openToRead(file)) {
-            replace(target, converted(database, schema).snapshot(), database.positionAfterConversion(schema), remark);
+            replace(target, Conversion.prepare(database.database(), schema).contents(), database.positionAfterConversion(schema), remark);
         }
-    }
-
-    private Database converted(DatabaseFile file, DatabaseSchema schema) {
-        return Conversion.convert(file.database().snapshot(), schema, uuids);
     }
 
     /** Changes a file while holding its lock and, as the peer does, that of the temporary file beside it. */

@@ -1,5 +1,6 @@
 package dev.understudy.store.storage;
 
+import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.store.disk.Disk;
@@ -100,16 +101,16 @@ final class FileRewriting {
     }
 
     /** As {@link DatabaseFile#convert}. */
-    Position convert(Database converted, String comment, long dateMs, boolean differences) {
+    Position convert(Conversion conversion, String comment, long dateMs, boolean differences) {
         requireFlushed();
         memory.requireApplied(log.position());
-        Position position = log.positionAfter(converted.schema().text());
+        Position position = log.positionAfter(conversion.schema().text());
         RecentRecords.Tail tail = new RecentRecords.Tail(position, log.file().length(), List.of());
         Compaction compaction = null;
         try {
             log.file().saveTail();
             beginRewriting();
-            compaction = new Compaction(this, converted.snapshot(), tail, comment, dateMs, differences, snapshotBytes);
+            compaction = new Compaction(this, conversion.contents(), tail, comment, dateMs, differences, snapshotBytes);
             compaction.runAll();
         } catch (IOException e) {
             if (compaction == null || !compaction.isSwapped()) {
@@ -117,7 +118,7 @@ final class FileRewriting {
             }
         }
         health.written();
-        memory.replace(converted, position);
+        memory.replace(conversion.apply(), position);
         return position;
     }
 

@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,8 +24,7 @@ class ConversionTest {
 
     /** The contents of {@code stage} under another schema. */
     private static Stage convert(Stage stage, String tables) {
-        Stage next = Stage.of(tables);
-        Database converted = Conversion.convert(stage.database.snapshot(), next.database.schema(), next.database.uuids());
+        Database converted = Conversion.prepare(stage.database, Stage.of(tables).database.schema()).apply();
         Invariants.check(converted);
         return new Stage(converted);
     }
@@ -70,16 +74,47 @@ class ConversionTest {
     void tablesAndColumnsComeAndGo() {
         Stage stage = Stage.of("'Old':{'columns':{'x':{'type':'integer'}}},'T':{'columns':{'a':{'type':'integer'},'old':{'type':'string'}}}");
         stage.play(Stage.insert("Old", 1, ""), Stage.insert("T", 2, "'a':5,'old':'gone'"));
+        TableSchema then = stage.database.schema().table("T");
+        Row before = stage.database.row(then, Stage.uuid(2));
         Stage next = convert(stage, "'New':{'columns':{'x':{'type':'integer'}}},'T':{'columns':{'a':{'type':'integer'},"
                 + "'e':{'type':{'key':{'type':'string','enum':['set',['x','y']]}}}}}");
         assertEquals("T @2 {'a':5,'e':''}\n", next.contents(), "a default is not checked");
-        TableSchema then = stage.database.schema().table("T");
         TableSchema now = next.database.schema().table("T");
-        Row before = stage.database.row(then, Stage.uuid(2));
         Row after = next.database.row(now, Stage.uuid(2));
         assertNotEquals(before.get(then.column("_version")), after.get(now.column("_version")));
         assertSame(before.get(then.column("a")), after.get(now.column("a")), "what needs no check is shared");
         assertEquals("[{'count':1}]", next.play("{'op':'update','table':'T','where':[['a','==',5]],'row':{'e':'x'}}"));
+    }
+
+    private static Stage numbers() {
+        Stage stage = Stage.of(table("'integer'"));
+        stage.play(IntStream.range(0, 1_000).mapToObj(number -> Stage.insert("T", number, "'a':" + number)).toArray(String[]::new));
+        return stage;
+    }
+
+    /** Prepares a conversion of a database that has reached its limit. */
+    private static Conversion prepareFull(Stage stage, int addedColumns, long reservedPercent) {
+        long dataBytes = Footprint.of(stage.database.snapshot());
+        MemoryBudget budget = new MemoryBudget(dataBytes / 3 * 4);
+        budget.open().add(Use.DATA, dataBytes);
+        budget.open().add(Use.WORK, budget.limitBytes() / 100 * reservedPercent);
+        String columns = IntStream.range(0, addedColumns).mapToObj(number -> ",'c" + number + "':{'type':'string'}").collect(Collectors.joining());
+        return Conversion.prepare(stage.database, Stage.of("'T':{'columns':{'a':{'type':'integer'}" + columns + "}}").database.schema(), budget, dataBytes);
+    }
+
+    @Test
+    void aFullDatabaseTakesANewColumn() {
+        assertEquals(1_000, prepareFull(numbers(), 1, 0).apply().snapshot().rowCount());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 0, after the conversion the databases would take", "1, 100, the conversion needs at least"})
+    void whatLacksMemoryIsRefusedWithTheCause(int addedColumns, int reservedPercent, String cause) {
+        Stage stage = numbers();
+        String before = stage.contents();
+        String error = assertThrows(OvsdbException.class, () -> prepareFull(stage, addedColumns, reservedPercent)).getMessage();
+        assertTrue(error.startsWith("resources exhausted: " + cause) && error.endsWith(MemoryBudget.LARGER_HEAP), error);
+        assertEquals(before, stage.contents());
     }
 
     @Test

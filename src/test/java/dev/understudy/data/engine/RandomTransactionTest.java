@@ -85,7 +85,7 @@ class RandomTransactionTest {
             plainContents = after;
         }
         if (random.nextInt(16) == 0) {
-            Database loaded = Conversion.convert(stage.database.snapshot(), stage.database.schema(), stage.database.uuids());
+            Database loaded = Stage.loaded(stage.database.snapshot());
             Invariants.check(loaded);
             assertEquals(plainContents, new Stage(loaded).contents());
         }

@@ -1,5 +1,7 @@
 package dev.understudy.data.engine;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -39,6 +41,15 @@ final class Stage {
 
     static Stage on(DatabaseSchema schema) {
         return new Stage(new Database(schema, new CountingUuids()));
+    }
+
+    /** A database with the rows of a snapshot, which must keep all constraints. */
+    static Database loaded(DatabaseSnapshot snapshot) {
+        Database database = new Database(snapshot.schema(), new CountingUuids());
+        BulkLoad load = new BulkLoad(database);
+        snapshot.tables().forEach(table -> table.forEach(row -> load.add(table.schema(), row.uuid(), row.copyColumns())));
+        assertTrue(load.finish());
+        return database;
     }
 
     static byte[] bytes(String text) {

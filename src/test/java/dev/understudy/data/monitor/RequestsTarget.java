@@ -112,8 +112,8 @@ public final class RequestsTarget implements FuzzTarget {
             List<Integer> positions = MonitorParameters.positions(request.params());
             switch (positions.isEmpty() ? "" : request.method()) {
                 case "transact" -> transact(request.params());
-                case "convert" -> Conversion.convert(database.snapshot(),
-                        SchemaReader.read(new JsonReader(request.text(), positions.getLast(), request.paramsTo())), random::nextLong);
+                case "convert" -> Conversion.prepare(database,
+                        SchemaReader.read(new JsonReader(request.text(), positions.getLast(), request.paramsTo())));
                 case "monitor" -> monitor(MonitorMethod.MONITOR, request.params());
                 case "monitor_cond" -> monitor(MonitorMethod.MONITOR_COND, request.params());
                 case "monitor_cond_since" -> monitor(MonitorMethod.MONITOR_COND_SINCE, request.params());

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.Changes;
-import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -285,7 +285,7 @@ class CompactionTest {
         try (Stage stage = Stage.open(path, SEED)) {
             stage.play(20);
             Position before = stage.file().position();
-            converted = stage.file().convert(new Database(schema, () -> 1), "converted by ovsdb-server", 1);
+            converted = stage.file().convert(Conversion.prepare(stage.database(), schema), "converted by ovsdb-server", 1);
             assertEquals(before.lineage(), converted.lineage());
             assertEquals(before.index() + 1, converted.index());
             assertEquals(schema, stage.database().schema());

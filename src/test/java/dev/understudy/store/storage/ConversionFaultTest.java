@@ -54,7 +54,7 @@ class ConversionFaultTest {
             watching[0] = true;
             boolean refused = false;
             try {
-                stage.file().convert(Conversion.convert(before.snapshot(), NEXT, () -> 1), "converted", 1);
+                stage.file().convert(Conversion.prepare(before, NEXT), "converted", 1);
             } catch (OvsdbException e) {
                 refused = true;
             }

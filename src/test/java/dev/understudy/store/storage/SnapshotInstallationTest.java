@@ -105,7 +105,7 @@ class SnapshotInstallationTest {
     void theSchemaMayBeAnother() {
         Path path = created("db");
         DatabaseSchema next = RandomStory.schema(new String(RandomStory.SCHEMA.text(), StandardCharsets.UTF_8).replace("1.2.3", "2.0.0"));
-        Database staged = Conversion.convert(staged(SEED).snapshot(), next, () -> 1);
+        Database staged = Conversion.prepare(staged(SEED), next).apply();
         try (Stage stage = Stage.open(path, SEED)) {
             stage.play(3);
             stage.file().beginInstall(staged, AT, "", 1).run();

@@ -209,7 +209,7 @@ final class Site implements LocalServer, AutoCloseable {
         }
     }
 
-    /** Connects to another, to stay connected. */
+    /** Connects to another, to stay connected. Closing the result returns only when no more messages cross the connection. */
     AutoCloseable dial(Site other) {
         participation(DATABASE, true);
         return dialWithoutPart(other);
@@ -219,7 +219,10 @@ final class Site implements LocalServer, AutoCloseable {
         Connector connector = Connector.open(loops, other.place(), options(), tls,
                 connection -> PeerConnection.greet(peers, DATABASE, connection, this::refusePlain, trouble -> troubles.add(String.valueOf(trouble))));
         open.add(connector);
-        return connector;
+        return () -> {
+            connector.close();
+            await("the connection is closed", () -> connector.connection() == null);
+        };
     }
 
     private ConnectionHandler refusePlain(Connection connection) {

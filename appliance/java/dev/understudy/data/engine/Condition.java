@@ -100,6 +100,15 @@ public record Condition(List<Clause> clauses) {
         return clauses.isEmpty();
     }
 
+    /** About how many {@link Effort} steps the test of one row takes. */
+    long steps() {
+        long steps = 0;
+        for (Clause clause : clauses) {
+            steps += clause instanceof Comparison comparison ? Math.max(1, comparison.argument().size()) : 1;
+        }
+        return Math.max(1, steps);
+    }
+
     /** What a column must be equal to for all clauses to hold, or null when none says so. */
     Datum requiredValue(int columnIndex) {
         for (Clause clause : clauses) {

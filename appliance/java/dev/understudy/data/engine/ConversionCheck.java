@@ -197,11 +197,9 @@ final class ConversionCheck {
             Row row = table.converted(slot);
             if (row != null) {
                 List<Datum> key = columns.stream().map(row::get).toList();
-                for (int at = slots.first(key.hashCode()); at >= 0; at = slots.after(at)) {
-                    Row other = table.converted(slots.slotAt(at));
-                    if (key.equals(columns.stream().map(other::get).toList())) {
-                        throw UniqueViolation.ofInserted(table.table().schema(), index, other, row);
-                    }
+                int other = slots.find(key.hashCode(), candidate -> key.equals(columns.stream().map(table.converted(candidate)::get).toList()));
+                if (other >= 0) {
+                    throw UniqueViolation.ofInserted(table.table().schema(), index, table.converted(other), row);
                 }
                 slots.add(key.hashCode(), slot);
             }

@@ -35,10 +35,10 @@ public final class Database {
         this.schema = snapshot.schema();
         this.uuids = origin.uuids;
         this.interner = origin.interner;
-        this.tables = snapshot.tables().stream().map(table -> new Table(table, schema)).toArray(Table[]::new);
+        this.tables = snapshot.tables().stream().map(table -> new Table(table, origin.table(table.schema()))).toArray(Table[]::new);
     }
 
-    /** A snapshot of this database as one on which any one thread may execute requests that change nothing. All rows are looked at one by one there. */
+    /** A snapshot of this database as one on which any one thread may execute requests that change nothing. It has no indexes: see {@link Lookups}. */
     public Database readOnlyView(DatabaseSnapshot snapshot) {
         return new Database(snapshot, this);
     }

@@ -111,6 +111,11 @@ record Mutation(ColumnSchema column, Mutator mutator, Datum argument) {
         };
     }
 
+    /** About how many {@link Effort} steps {@link #apply} takes. */
+    int steps(Datum contents) {
+        return mutator == Mutator.INSERT || mutator == Mutator.DELETE ? argument.size() : contents.size();
+    }
+
     /** The contents of the column after this mutation. */
     Datum apply(Datum contents) {
         Datum result = switch (mutator) {

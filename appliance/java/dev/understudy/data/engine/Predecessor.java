@@ -165,13 +165,8 @@ public final class Predecessor {
 
         /** The old version of a new row, with the columns of the new table; or null. */
         Row find(Row row) {
-            for (int at = byUuid.first(row.uuid().hashCode()); at >= 0; at = byUuid.after(at)) {
-                Row found = row(byUuid.slotAt(at));
-                if (found.uuid().equals(row.uuid())) {
-                    return hasSameColumns ? found : rearranged(found, row);
-                }
-            }
-            return null;
+            int slot = byUuid.find(row.uuid().hashCode(), candidate -> row(candidate).uuid().equals(row.uuid()));
+            return slot < 0 ? null : hasSameColumns ? row(slot) : rearranged(row(slot), row);
         }
 
         private Row rearranged(Row found, Row row) {

@@ -13,9 +13,13 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What a commit does about references: counts the strong ones, deletes the rows that lost their last one, and removes the weak ones that
@@ -24,6 +28,7 @@ import java.util.Map;
  */
 final class ReferenceIntegrity {
     private static final int[] NOTHING_COUNTED = {};
+    private static final int SCANNED_LIMIT_PAIRS = 32;
 
     private final Transaction transaction;
     private final Database database;
@@ -32,6 +37,8 @@ final class ReferenceIntegrity {
     private int countedLength;
     /** Rows that may have lost their last strong reference. */
     private final List<RowEdit> suspects = new ArrayList<>(0);
+    /** The values of the larger maps that were searched for one; null before the first. */
+    private Map<AtomMap, Set<Atom>> mapValues;
 
     ReferenceIntegrity(Transaction transaction) {
         this.transaction = transaction;
@@ -180,6 +187,7 @@ final class ReferenceIntegrity {
             }
         } else if (edit.before != null) {
             for (long referrer : edit.table.weakReferrers().of(edit.slot)) {
+                transaction.effort().spend(1);
                 bereaved.computeIfAbsent(referrer, r -> new ArrayList<>(2)).add(edit);
             }
         }
@@ -217,7 +225,7 @@ final class ReferenceIntegrity {
         }
     }
 
-    private static boolean refersTo(ReferenceColumn column, Datum datum, int targetTable, UuidAtom target) {
+    private boolean refersTo(ReferenceColumn column, Datum datum, int targetTable, UuidAtom target) {
         return column.keyTable() == targetTable && containsKey(datum, target)
                 || column.valueTable() == targetTable && containsValue((AtomMap) datum, target);
     }
@@ -226,7 +234,11 @@ final class ReferenceIntegrity {
         return datum instanceof AtomMap map ? map.get(key) != null : AtomSet.contains(datum, key);
     }
 
-    private static boolean containsValue(AtomMap map, Atom value) {
+    private boolean containsValue(AtomMap map, Atom value) {
+        if (map.size() > SCANNED_LIMIT_PAIRS) {
+            mapValues = mapValues == null ? new IdentityHashMap<>() : mapValues;
+            return mapValues.computeIfAbsent(map, _ -> IntStream.range(0, map.size()).mapToObj(map::value).collect(Collectors.toSet())).contains(value);
+        }
         for (int i = 0; i < map.size(); i++) {
             if (map.value(i).equals(value)) {
                 return true;
@@ -317,7 +329,7 @@ final class ReferenceIntegrity {
         }
     }
 
-    private static boolean refersWeakly(RowEdit edit, int targetTable, UuidAtom target) {
+    private boolean refersWeakly(RowEdit edit, int targetTable, UuidAtom target) {
         Row row = edit.after();
         for (ReferenceColumn column : edit.table.weakColumns()) {
             if (row != null && refersTo(column, row.get(column.column().index()), targetTable, target)) {

@@ -3,6 +3,7 @@ package dev.understudy.data.engine;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
 
 /** One version of one row: immutable. */
@@ -53,6 +54,19 @@ public final class Row {
     /** Another version with the same contents. */
     Row withVersion(long newHigh, long newLow) {
         return new Row(uuid, newHigh, newLow, columns);
+    }
+
+    /** This version with its values shared with those of an earlier one, as by {@link DatumVersions#share}; itself if they are already. */
+    Row sharedWith(Row earlier) {
+        Datum[] shared = columns;
+        for (int i = 0; i < columns.length; i++) {
+            Datum datum = differsIn(i, earlier) ? DatumVersions.share(earlier.columns[i], columns[i]) : columns[i];
+            if (datum != columns[i]) {
+                shared = shared == columns ? columns.clone() : shared;
+                shared[i] = datum;
+            }
+        }
+        return shared == columns ? this : new Row(uuid, versionHigh, versionLow, shared);
     }
 
     /** A copy of the contents by column index, for making another version of this row. */

@@ -14,6 +14,8 @@ final class RowEdit {
     final Table table;
     final int slot;
     final Row before;
+    /** Whether the row may hold values that are equal to those of {@code before}, or to parts of them, without sharing their memory. */
+    boolean isUnshared;
 
     RowEdit(Table table, int slot, Row before) {
         this.table = table;

@@ -10,28 +10,49 @@ import java.util.List;
 /** Finds the rows of a table that satisfy a condition: by UUID or by an index when the condition allows it, else one by one. */
 final class RowFinder {
     private final int scanLimitRows;
+    private final Effort effort;
     private int[] slots = new int[1];
     private int count;
 
-    RowFinder(int scanLimitRows) {
+    RowFinder(int scanLimitRows, Effort effort) {
+        this.effort = effort;
         this.scanLimitRows = scanLimitRows;
     }
 
     /** Looks for the rows of a table for which all clauses of a condition hold. */
     void find(Table table, Condition condition) {
-        count = 0;
-        if (table.hasIndexes() && !condition.clauses().isEmpty() && (findByUuid(table, condition) || findByIndex(table, condition))) {
+        if (lookUp(table, condition)) {
             return;
         }
         if (table.slotLimit() > scanLimitRows) {
             throw new EffortExceeded();
         }
+        effort.spend(table.slotLimit() + table.rowCount() * (condition.steps() - 1));
         for (int slot = 0; slot < table.slotLimit(); slot++) {
             Row row = table.row(slot);
             if (row != null && condition.matchesAll(row)) {
                 add(slot);
             }
         }
+    }
+
+    /** The same without a scan. Returns false if the condition needs one. */
+    boolean lookUp(Table table, Condition condition) {
+        count = 0;
+        return table.hasIndexes() && !condition.clauses().isEmpty() && (findByUuid(table, condition) || findByIndex(table, condition));
+    }
+
+    /** The same among some slots. Returns whether it found a row. */
+    boolean findAmong(Table table, Condition condition, int... candidates) {
+        count = 0;
+        effort.spend(candidates.length);
+        for (int slot : candidates) {
+            Row row = table.row(slot);
+            if (row != null && condition.matchesAll(row)) {
+                add(slot);
+            }
+        }
+        return count > 0;
     }
 
     /** How many rows were found. */
@@ -76,6 +97,7 @@ final class RowFinder {
             }
             if (covered) {
                 table.forEachCandidate(i, key, slot -> {
+                    effort.spend(1);
                     if (condition.matchesAll(table.row(slot))) {
                         add(slot);
                     }

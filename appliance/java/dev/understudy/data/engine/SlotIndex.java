@@ -1,15 +1,28 @@
 package dev.understudy.data.engine;
 
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.function.IntPredicate;
+
 /**
  * A hash table from the hash of a key to the slots of rows with that key. It knows neither keys nor rows: the caller looks at the
  * row of each slot that it offers. Two ints an entry, so that growing does not touch the rows.
  */
 final class SlotIndex {
     private static final int EMPTY = 0;
+    private static final SequencedSet<Integer> NO_SLOTS = Collections.emptyNavigableSet();
 
     /** Hash and slot + 1 of each entry, or zeros; linear probing. */
     private int[] entries = new int[2 * 16];
     private int size;
+    /**
+     * For a hash with several slots, all but the first, oldest first. Within a transaction any number of rows may have one key. As entries they would form a
+     * single run, which every change would have to walk.
+     */
+    private final Map<Integer, SequencedSet<Integer>> others = new HashMap<>();
 
     /** Adds an entry; equal keys may be added for several slots. */
     void add(int hash, int slot) {
@@ -17,12 +30,13 @@ final class SlotIndex {
             grow();
         }
         int mixed = mix(hash);
-        int at = firstPlace(mixed);
-        while (entries[at + 1] != EMPTY) {
-            at = next(at);
+        int at = place(mixed);
+        if (entries[at + 1] == EMPTY) {
+            entries[at] = mixed;
+            entries[at + 1] = slot + 1;
+        } else {
+            others.computeIfAbsent(hash, _ -> new LinkedHashSet<>()).add(slot);
         }
-        entries[at] = mixed;
-        entries[at + 1] = slot + 1;
         size++;
     }
 
@@ -41,10 +55,9 @@ final class SlotIndex {
     boolean fill(int[] hashes, Keys keys) {
         entries = new int[Math.max(entries.length, Integer.highestOneBit(3 * hashes.length) * 2)];
         for (int slot = 0; slot < hashes.length; slot++) {
-            for (int at = first(hashes[slot]); at >= 0; at = after(at)) {
-                if (keys.areEqual(slot, slotAt(at))) {
-                    return false;
-                }
+            int added = slot;
+            if (first(hashes[slot]) >= 0 && find(hashes[slot], other -> keys.areEqual(added, other)) >= 0) {
+                return false;
             }
             add(hashes[slot], slot);
         }
@@ -53,42 +66,49 @@ final class SlotIndex {
 
     /** Removes the entry of a slot, which must be there. */
     void remove(int hash, int slot) {
-        int mixed = mix(hash);
-        int at = firstPlace(mixed);
-        while (entries[at + 1] != slot + 1 || entries[at] != mixed) {
-            if (entries[at + 1] == EMPTY) {
+        int at = place(mix(hash));
+        SequencedSet<Integer> more = others.isEmpty() ? null : others.get(hash);
+        if (entries[at + 1] != slot + 1) {
+            if (more == null || !more.remove(slot)) {
                 throw new IllegalStateException("slot " + slot + " is not in the index");
             }
-            at = next(at);
+        } else if (more == null) {
+            closeGap(at);
+        } else {
+            entries[at + 1] = more.removeFirst() + 1;
         }
-        closeGap(at);
+        if (more != null && more.isEmpty()) {
+            others.remove(hash);
+        }
         size--;
     }
 
-    /** A cursor for the entries of a hash, to be given to {@link #slotAt} and {@link #after}; -1 when there is none. */
+    /** The oldest slot of a hash, which is nearly always the only one; or -1. */
     int first(int hash) {
-        int mixed = mix(hash);
-        return find(mixed, firstPlace(mixed));
+        return entries[place(mix(hash)) + 1] - 1;
     }
 
-    /** The cursor of the next entry of the same hash, or -1. */
-    int after(int cursor) {
-        return find(entries[cursor], next(cursor));
-    }
-
-    int slotAt(int cursor) {
-        return entries[cursor + 1] - 1;
-    }
-
-    private int find(int mixed, int from) {
-        int at = from;
-        while (entries[at + 1] != EMPTY) {
-            if (entries[at] == mixed) {
-                return at;
+    /** The oldest slot of a hash that passes a test, or -1. */
+    int find(int hash, IntPredicate test) {
+        int first = first(hash);
+        if (first < 0 || test.test(first)) {
+            return first;
+        }
+        for (int slot : others.isEmpty() ? NO_SLOTS : others.getOrDefault(hash, NO_SLOTS)) {
+            if (test.test(slot)) {
+                return slot;
             }
-            at = next(at);
         }
         return -1;
+    }
+
+    /** Where the entry of a hash is, or else the empty place where it belongs. */
+    private int place(int mixed) {
+        int at = firstPlace(mixed);
+        while (entries[at + 1] != EMPTY && entries[at] != mixed) {
+            at = next(at);
+        }
+        return at;
     }
 
     /** Moves later entries of the probe sequence forward, so that no gap parts an entry from its first place. */

@@ -9,6 +9,7 @@ import dev.understudy.data.value.UuidAtom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The rows of one table, each in a slot that it keeps while it lives, with indexes from UUIDs and unique columns to slots, and who refers to
@@ -85,8 +86,14 @@ final class Table {
     }
 
     /** A table that can only be looked through, by any thread. */
-    Table(TableSnapshot snapshot, DatabaseSchema database) {
-        this(snapshot.schema(), database);
+    Table(TableSnapshot snapshot, Table origin) {
+        schema = origin.schema;
+        defaults = origin.defaults;
+        constrainedDefaults = origin.constrainedDefaults;
+        strongColumns = origin.strongColumns;
+        weakColumns = origin.weakColumns;
+        indexColumns = origin.indexColumns;
+        indexes = new SlotIndex[0];
         pages = snapshot.pages();
         frozen = new boolean[pages.length];
         Arrays.fill(frozen, true);
@@ -143,13 +150,8 @@ final class Table {
 
     /** The slot of the row with a UUID, or -1. */
     int slotOf(UuidAtom uuid) {
-        for (int at = byUuid.first(uuid.hashCode()); at >= 0; at = byUuid.after(at)) {
-            int slot = byUuid.slotAt(at);
-            if (row(slot).uuid().equals(uuid)) {
-                return slot;
-            }
-        }
-        return -1;
+        int first = byUuid.first(uuid.hashCode());
+        return first < 0 || row(first).uuid().equals(uuid) ? first : byUuid.find(uuid.hashCode(), slot -> row(slot).uuid().equals(uuid));
     }
 
     /** Reserves a slot for a row that {@link #put} will bring. */
@@ -260,14 +262,7 @@ final class Table {
     /** The slot of another row with the same values in the columns of an index, or -1. */
     int findDuplicate(int index, int slot) {
         Row row = row(slot);
-        SlotIndex slots = indexes[index];
-        for (int at = slots.first(keyHash(index, row)); at >= 0; at = slots.after(at)) {
-            int other = slots.slotAt(at);
-            if (other != slot && sameKey(index, row, row(other))) {
-                return other;
-            }
-        }
-        return -1;
+        return indexes[index].find(keyHash(index, row), other -> other != slot && sameKey(index, row, row(other)));
     }
 
     private boolean sameKey(int index, Row a, Row b) {
@@ -285,10 +280,10 @@ final class Table {
         for (Datum datum : key) {
             hash = hash * 31 + datum.hashCode();
         }
-        SlotIndex slots = indexes[index];
-        for (int at = slots.first(hash); at >= 0; at = slots.after(at)) {
-            consumer.accept(slots.slotAt(at));
-        }
+        indexes[index].find(hash, slot -> {
+            consumer.accept(slot);
+            return false;
+        });
     }
 
     /** Takes a slot. */
@@ -331,6 +326,20 @@ final class Table {
         Arrays.fill(frozen, true);
         directoryFrozen = true;
         return new TableSnapshot(schema, pages, rowCount);
+    }
+
+    /** The slots in which a snapshot of this table has a row that is not there any more. Reads only the pages that differ. */
+    int[] slotsChangedSince(TableSnapshot snapshot) {
+        IntStream.Builder slots = IntStream.builder();
+        for (int page = 0; snapshot.pages() != pages && page < snapshot.pageCount(); page++) {
+            Row[] then = snapshot.page(page);
+            for (int i = 0; then != pages[page] && i < then.length; i++) {
+                if (then[i] != null && then[i] != pages[page][i]) {
+                    slots.add(page << PAGE_BITS | i);
+                }
+            }
+        }
+        return slots.build().toArray();
     }
 
     private Row[] writablePage(int index) {

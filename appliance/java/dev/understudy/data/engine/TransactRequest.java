@@ -27,6 +27,8 @@ public final class TransactRequest {
     private static final int CHANGED_ROW_BYTES = 300;
     /** How often a text exists at once, in a growing buffer and on its way from there. */
     private static final int TEXT_COPIES = 4;
+    /** A part of the results ends with the operation that takes it past this much work, so that other clients get their turn. */
+    private static final int PART_LIMIT_STEPS = 1 << 16;
 
     /** Ends an execution whose "wait" is not satisfied. */
     private static final class Unsatisfied extends RuntimeException {
@@ -57,8 +59,11 @@ public final class TransactRequest {
     private final Operation operation;
     private final Transaction transaction;
     private final RowFinder finder;
+    private final Effort effort;
     private final JsonWriter results;
     private Map<String, Symbol> symbols;
+    /** Null unless the database is a snapshot. */
+    private Lookups lookups;
     /** How long the text of a part of the results may be; 0 when they are written in one piece. */
     private int partBytes;
     /** What is written in parts and not yet completely, or null. */
@@ -67,7 +72,7 @@ public final class TransactRequest {
     private long allowedBytes;
     /** The place of the current operation in the request, from 1. */
     private int number;
-    private String comment = "";
+    private final StringBuilder comment = new StringBuilder(0);
     private boolean durable;
     /** As in {@link #screen}. */
     private boolean isScreening;
@@ -80,9 +85,10 @@ public final class TransactRequest {
         this.datums = new DatumReader(reader, name -> symbol(name).uuid, database.interner());
         this.rows = new RowReader(reader, datums);
         this.operation = new Operation(reader);
-        this.transaction = new Transaction(database);
+        this.effort = new Effort(context.effort().steps());
+        this.transaction = new Transaction(database, effort);
         this.allowedBytes = context.effort().memoryBytes();
-        this.finder = new RowFinder(context.effort().scannedRows());
+        this.finder = new RowFinder(context.effort().scannedRows(), effort);
     }
 
     /**
@@ -129,14 +135,17 @@ public final class TransactRequest {
      * Begins to execute a request that only reads; nothing is written until {@link #writePart}.
      *
      * @param database not changed by anybody until all is written
+     * @param lookups for this request and these contents
      * @param reader stands at the parameters
      * @param results where the array of results is written
      */
-    public static TransactRequest read(Database database, TransactionContext context, JsonReader reader, JsonWriter results) {
-        return new TransactRequest(database, context, reader, results);
+    public static TransactRequest read(Database database, Lookups lookups, TransactionContext context, JsonReader reader, JsonWriter results) {
+        TransactRequest request = new TransactRequest(database, context, reader, results);
+        request.lookups = lookups;
+        return request;
     }
 
-    /** Continues to the end of an operation, or until the text has a length, which must be more than it has. Returns whether the results are complete. */
+    /** Continues for a limited amount of work, or until the text has a length, which must be more than it has. Returns whether the results are complete. */
     public boolean writePart(int bytes) {
         partBytes = bytes;
         return (number == 0 ? execute() : goOn()) != null;
@@ -173,6 +182,7 @@ public final class TransactRequest {
             return null;
         }
         selection = null;
+        long partEndSteps = effort.steps() + PART_LIMIT_STEPS;
         while (reader.nextElement()) {
             number++;
             int resultStart = results.length();
@@ -194,7 +204,7 @@ public final class TransactRequest {
                 results.endArray();
                 return new TransactOutcome.Failed();
             }
-            if (partBytes > 0) {
+            if (partBytes > 0 && (selection != null || results.length() >= partBytes || effort.steps() > partEndSteps)) {
                 return null;
             }
         }
@@ -216,7 +226,7 @@ public final class TransactRequest {
         try {
             Changes changes = transaction.commit();
             results.endArray();
-            return new TransactOutcome.Committed(changes, comment, durable);
+            return new TransactOutcome.Committed(changes, comment.isEmpty() ? "" : comment.toString(), durable);
         } catch (OvsdbException e) {
             e.write(results);
             results.endArray();
@@ -247,8 +257,7 @@ public final class TransactRequest {
                 operation.require(Member.COMMENT, JsonToken.STRING);
                 operation.checkMembers();
                 operation.seek(Member.COMMENT);
-                String text = reader.readString();
-                comment = comment.isEmpty() ? text : comment + "\n" + text;
+                comment.append(comment.isEmpty() ? "" : "\n").append(reader.readString());
                 writeEmpty();
             }
             case ASSERT -> {
@@ -365,7 +374,11 @@ public final class TransactRequest {
         Condition condition = readCondition(table);
         List<ColumnSchema> columns = hasColumns ? readColumns(table, Member.COLUMNS) : table.schema().allColumns();
         List<ColumnSchema> sort = hasSort ? readColumns(table, Member.SORT) : List.of();
-        finder.find(table, condition);
+        if (lookups == null) {
+            finder.find(table, condition);
+        } else {
+            lookups.find(number, finder, table, condition);
+        }
         if (finder.count() > context.effort().selectedRows()) {
             throw new EffortExceeded();
         }
@@ -442,7 +455,7 @@ public final class TransactRequest {
     /** The record also lists the elements that leave a set or a map, which the request does not. */
     private void modify(Table table, int slot, Datum[] contents, List<ColumnSchema> columns) {
         Row before = table.row(slot);
-        transaction.modify(table, slot, contents);
+        transaction.revise(table, slot, contents);
         for (ColumnSchema column : columns) {
             if (column.type().isComposite()) {
                 charge(Math.max(0, before.get(column).footprintBytes() - contents[column.index()].footprintBytes()) * TEXT_COPIES);
@@ -470,7 +483,12 @@ public final class TransactRequest {
             writeCount(finder.count());
             return;
         }
-        List<ColumnSchema> columns = mutations.stream().map(Mutation::column).toList();
+        List<ColumnSchema> columns = new ArrayList<>(2);
+        for (Mutation mutation : mutations) {
+            if (!columns.contains(mutation.column())) {
+                columns.add(mutation.column());
+            }
+        }
         checkUpdate(table, columns, true);
         chargeChanges(valueBytes);
         for (int i = 0; i < finder.count(); i++) {
@@ -486,6 +504,7 @@ public final class TransactRequest {
     }
 
     private Datum apply(Mutation mutation, Datum value) {
+        effort.spend(1L + mutation.steps(value));
         try {
             return mutation.apply(value);
         } catch (OvsdbException e) {
@@ -533,7 +552,9 @@ public final class TransactRequest {
         finder.find(table, condition);
         Set<List<Datum>> actual = new HashSet<>();
         for (int i = 0; i < finder.count() && actual.size() <= expected.size(); i++) {
-            actual.add(RowReader.valuesOf(table.row(finder.slot(i)), columns));
+            List<Datum> values = RowReader.valuesOf(table.row(finder.slot(i)), columns);
+            values.forEach(value -> effort.spend(value.size()));
+            actual.add(values);
         }
         // A client with a role waits on the copy. Otherwise it could have its request executed later, on rows that its role was not checked against.
         boolean isJudged = !isScreening || timeoutMillis > 0 && context.access() != AccessControl.NONE;

@@ -22,6 +22,7 @@ public final class Transaction {
     /** The tables that were touched, in the order in which they were. */
     private final List<TableEdits> touched = new ArrayList<>(4);
     private final ReferenceIntegrity references;
+    private final Effort effort;
     /** Whether versions of rows come back that were there before, rather than new ones. */
     private boolean restoring;
 
@@ -61,6 +62,11 @@ public final class Transaction {
     }
 
     public Transaction(Database database) {
+        this(database, new Effort(Long.MAX_VALUE));
+    }
+
+    Transaction(Database database, Effort effort) {
+        this.effort = effort;
         this.database = database;
         this.tables = new TableEdits[database.tableCount()];
         this.references = new ReferenceIntegrity(this);
@@ -68,6 +74,10 @@ public final class Transaction {
 
     Database database() {
         return database;
+    }
+
+    Effort effort() {
+        return effort;
     }
 
     List<TableEdits> touched() {
@@ -135,15 +145,44 @@ public final class Transaction {
 
     void modify(Table table, int slot, Datum[] columns) {
         RowEdit edit = edit(table, slot);
-        Row now = table.row(slot);
-        Row reference = edit.before != null ? edit.before : now;
+        Row reference = edit.before != null ? edit.before : table.row(slot);
         for (int i = 0; i < columns.length; i++) {
             Datum before = reference.get(i);
             if (columns[i] != before) {
                 columns[i] = DatumVersions.share(before, columns[i]);
             }
         }
-        table.put(slot, new Row(now.uuid(), now.versionHigh(), now.versionLow(), columns));
+        put(edit, columns);
+    }
+
+    /** As {@link #modify}, for a row that may change many times: it is compared with its old version only once, by the commit. */
+    void revise(Table table, int slot, Datum[] columns) {
+        RowEdit edit = edit(table, slot);
+        edit.isUnshared = edit.before != null;
+        put(edit, columns);
+    }
+
+    private void put(RowEdit edit, Datum[] columns) {
+        Row now = edit.after();
+        long steps = Effort.ROW_STEPS;
+        for (int i = 0; i < columns.length; i++) {
+            steps += columns[i] == now.get(i) ? 0 : Math.abs(columns[i].size() - now.get(i).size());
+        }
+        effort.spend(steps);
+        edit.table.put(edit.slot, new Row(now.uuid(), now.versionHigh(), now.versionLow(), columns));
+    }
+
+    /** Makes the revised rows share what they have in common with their old versions. The checks of a commit rely on that. */
+    private void shareRevised() {
+        for (TableEdits edits : touched) {
+            for (RowEdit edit : edits.rows) {
+                Row after = edit.isUnshared ? edit.after() : null;
+                Row shared = after == null ? null : after.sharedWith(edit.before);
+                if (shared != after) {
+                    edit.table.put(edit.slot, shared);
+                }
+            }
+        }
     }
 
     /** @throws OvsdbException "consistency violation" when there is no such row */
@@ -153,6 +192,7 @@ public final class Transaction {
     }
 
     void delete(Table table, int slot) {
+        effort.spend((long) Effort.ROW_STEPS + table.row(slot).atomCount());
         RowEdit edit = edit(table, slot);
         table.put(slot, null);
         edits(table).addDeleted(edit);
@@ -214,6 +254,7 @@ public final class Transaction {
      */
     public Changes commit() {
         try {
+            shareRevised();
             references.update();
             checkRowCounts();
             references.dropWeakToMissing();

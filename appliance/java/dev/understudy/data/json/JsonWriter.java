@@ -1,8 +1,11 @@
 package dev.understudy.data.json;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -18,6 +21,7 @@ public final class JsonWriter {
     private static final MathContext REAL_PRECISION = new MathContext(REAL_DIGITS, RoundingMode.HALF_EVEN);
     /** The least real that rounds to more than {@link Double#MAX_VALUE}. */
     private static final double ROUNDS_OUT_OF_RANGE = 1.7976931348623151E308;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] TRUE = {'t', 'r', 'u', 'e'};
     private static final byte[] FALSE = {'f', 'a', 'l', 's', 'e'};
     private static final byte[] NULL = {'n', 'u', 'l', 'l'};
@@ -226,22 +230,33 @@ public final class JsonWriter {
     /** Writes a UUID, without quotes or brackets around it, after what stands already; no comma is put in front. */
     public JsonWriter uuidDigits(long high, long low) {
         reserve(36);
-        hex(high, 60, 28);
-        buffer[length++] = '-';
-        hex(high, 28, 12);
-        buffer[length++] = '-';
-        hex(high, 12, -4);
-        buffer[length++] = '-';
-        hex(low, 60, 44);
-        buffer[length++] = '-';
-        hex(low, 44, -4);
+        byte[] out = buffer;
+        int at = length;
+        long middle = hex((int) high);
+        long fourth = hex((int) (low >>> 32));
+        LONGS.set(out, at, hex((int) (high >>> 32)));
+        // Each group of four is written with the bytes that follow it, which the next write replaces.
+        LONGS.set(out, at + 9, middle);
+        LONGS.set(out, at + 14, middle << 32);
+        LONGS.set(out, at + 19, fourth);
+        LONGS.set(out, at + 24, fourth << 32);
+        LONGS.set(out, at + 28, hex((int) low));
+        out[at + 8] = '-';
+        out[at + 13] = '-';
+        out[at + 18] = '-';
+        out[at + 23] = '-';
+        length = at + 36;
         return this;
     }
 
-    private void hex(long value, int fromShift, int toShift) {
-        for (int shift = fromShift; shift > toShift; shift -= 4) {
-            buffer[length++] = HEX[(int) (value >>> shift) & 15];
-        }
+    /** The eight hexadecimal digits of a number, one in each byte. */
+    private static long hex(int value) {
+        long digits = value & 0xffff_ffffL;
+        digits = (digits | digits << 16) & 0x0000_ffff_0000_ffffL;
+        digits = (digits | digits << 8) & 0x00ff_00ff_00ff_00ffL;
+        digits = (digits | digits << 4) & 0x0f0f_0f0f_0f0f_0f0fL;
+        long letters = (digits + 0x0606_0606_0606_0606L) >>> 4 & 0x0101_0101_0101_0101L;
+        return digits + 0x3030_3030_3030_3030L + letters * ('a' - '0' - 10);
     }
 
     /** Writes a quoted UUID as a member name; its value must follow. */

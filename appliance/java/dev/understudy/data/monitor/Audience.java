@@ -10,6 +10,10 @@ import java.util.Set;
  * monitors that it does not concern. A monitor that falls behind has a place of its own until it has caught up. Used only on that loop.
  */
 public final class Audience {
+    /** Up to this many members each encode an update of more rows than the limit on another thread. More members would repeat too much work. */
+    private static final int FEW_MEMBERS = 8;
+    private static final int SHARED_LIMIT_ROWS = 16_384;
+
     private final Monitors monitors;
     private final Subscriptions subscriptions = new Subscriptions();
     private final Set<Monitor> members = new LinkedHashSet<>();
@@ -33,7 +37,8 @@ public final class Audience {
         Commit head = monitors.history().head();
         if (place != null && place != head) {
             Commit from = place;
-            Broadcast broadcast = new Broadcast(subscriptions, monitors.budget().freeBytes() / 2);
+            Broadcast broadcast = new Broadcast(subscriptions, monitors.budget().freeBytes() / 2,
+                    members.size() <= FEW_MEMBERS ? SHARED_LIMIT_ROWS : Long.MAX_VALUE);
             if (!broadcast.run(from, head, (subscriber, update) -> deliver(subscriber, from, update))) {
                 members.forEach(Monitor::fallBehind);
             }

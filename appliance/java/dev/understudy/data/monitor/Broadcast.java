@@ -37,8 +37,10 @@ final class Broadcast {
     private final Subscriptions subscriptions;
     private final List<Subscriber> concerned = new ArrayList<>();
     private final long limitBytes;
+    private final long limitRows;
     private JsonWriter scratch;
     private long usedBytes;
+    private long rowCount;
 
     /** The clauses that hold for a row before and after its change. */
     private record Match(List<Group> before, List<Group> after) {}
@@ -65,7 +67,8 @@ final class Broadcast {
         }
     }
 
-    Broadcast(Subscriptions subscriptions, long limitBytes) {
+    Broadcast(Subscriptions subscriptions, long limitBytes, long limitRows) {
+        this.limitRows = limitRows;
         this.limitBytes = Math.max(limitBytes, LIMIT_MIN_BYTES);
         this.subscriptions = subscriptions;
     }
@@ -73,11 +76,15 @@ final class Broadcast {
     /**
      * Passes each subscriber that has an update to the consumer, for the commits after {@code from} up to {@code to}.
      *
-     * @return false if the updates would exceed the limit. None is passed on then
+     * @return false if the updates would exceed a limit. None is passed on then
      */
     boolean run(Commit from, Commit to, BiConsumer<Subscriber, Update> consumer) {
         try {
-            changes(from, to).forEach(this::addTable);
+            Map<TableSchema, List<List<RowChange>>> changes = changes(from, to);
+            if (rowCount > limitRows) {
+                return false;
+            }
+            changes.forEach(this::addTable);
             if (isOverLimit()) {
                 return false;
             }
@@ -106,6 +113,7 @@ final class Broadcast {
             for (Commit.Touched touched : commit.touched()) {
                 if (subscriptions.isWatched(touched.changes().table())) {
                     tables.computeIfAbsent(touched.changes().table(), any -> new ArrayList<>()).add(touched.changes().rows());
+                    rowCount += touched.changes().rows().size();
                 }
             }
         }

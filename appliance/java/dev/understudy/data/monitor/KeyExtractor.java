@@ -11,6 +11,7 @@ import dev.understudy.data.value.AtomMap;
 import dev.understudy.data.value.AtomSet;
 import dev.understudy.data.value.BooleanAtom;
 import dev.understudy.data.value.Datum;
+import java.util.Iterator;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -93,10 +94,13 @@ sealed interface KeyExtractor {
             return first(row, keys) != null;
         }
 
-        /** The first of the keys that a row has, in the order of the set; null if it has none. */
+        /** One of the keys that a row has, always the same for these arguments; null if it has none. Walks the smaller of the two sets. */
         Datum first(Row row, Set<Datum> keys) {
-            for (Datum key : keys) {
-                if (AtomSet.contains(row.get(column), (Atom) key)) {
+            Datum elements = row.get(column);
+            boolean walksRow = elements.size() < keys.size();
+            for (Iterator<? extends Datum> all = walksRow ? AtomSet.iterator(elements) : keys.iterator(); all.hasNext(); ) {
+                Datum key = all.next();
+                if (walksRow ? keys.contains(key) : AtomSet.contains(elements, (Atom) key)) {
                     return key;
                 }
             }

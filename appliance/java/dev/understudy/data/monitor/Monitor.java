@@ -28,6 +28,7 @@ public final class Monitor {
     /** While the audience carries this: the commit before the updates that are ready, or null if none is. */
     private Commit place;
     private Audience audience;
+    private Runnable onDue;
     private Runnable waker;
     private boolean isCarried;
     private final ArrayDeque<Update> ready = new ArrayDeque<>(1);
@@ -168,12 +169,20 @@ public final class Monitor {
     /**
      * Joins the audience of the session's loop, after {@link #begin}.
      *
+     * @param noteDue runs now, and whenever {@link #isDue} becomes true
      * @param wake what the audience hands out when this should be flushed or held
      */
-    public void join(Audience ofLoop, Runnable wake) {
+    public void join(Audience ofLoop, Runnable noteDue, Runnable wake) {
+        onDue = noteDue;
         audience = ofLoop;
         waker = wake;
         audience.add(this, view);
+        onDue.run();
+    }
+
+    /** Whether {@link #flush} or {@link #hold} may have something to do at the audience's place. */
+    public boolean isDue() {
+        return !isCarried || !ready.isEmpty();
     }
 
     Runnable waker() {
@@ -197,6 +206,7 @@ public final class Monitor {
             toldSequence = place.sequence();
             ready.clear();
             audience.setBehind(this, true);
+            onDue.run();
         }
     }
 
@@ -205,6 +215,7 @@ public final class Monitor {
         if (isCarried) {
             place = ready.isEmpty() ? from : place;
             ready.addLast(update);
+            onDue.run();
         }
         return isCarried;
     }

@@ -20,28 +20,32 @@ public final class AtomMap implements Datum {
     /** Where they are when they are many, else null: most maps are small, and there are very many of them. */
     private final Chunked many;
 
-    /**
-     * More pairs than fit into one chunk.
-     *
-     * @param starts how many pairs are before each chunk, and in all
-     */
-    private record Chunked(Atom[][] chunks, int[] starts, long atomBytes) {
-        static Chunked of(Atom[][] chunks, long atomBytes) {
-            int[] starts = new int[chunks.length + 1];
-            for (int i = 0; i < chunks.length; i++) {
-                starts[i + 1] = starts[i] + chunks[i].length / PAIR;
-            }
-            return new Chunked(chunks, starts, atomBytes);
-        }
+    /** More pairs than fit into one chunk. */
+    private static final class Chunked {
+        private final Atom[][] chunks;
+        private final int size;
+        private final long atomBytes;
+        /** How many pairs are before each chunk. Computed on demand, because the versions within a transaction are rarely read by position. */
+        private volatile int[] starts;
 
-        int size() {
-            return starts[chunks.length];
+        Chunked(Atom[][] chunks, int size, long atomBytes) {
+            this.chunks = chunks;
+            this.size = size;
+            this.atomBytes = atomBytes;
         }
 
         Atom atom(int index, int part) {
-            int found = Arrays.binarySearch(starts, index);
+            int[] known = starts;
+            if (known == null) {
+                known = new int[chunks.length];
+                for (int i = 1; i < chunks.length; i++) {
+                    known[i] = known[i - 1] + chunks[i - 1].length / PAIR;
+                }
+                starts = known;
+            }
+            int found = Arrays.binarySearch(known, index);
             int chunk = found < 0 ? -found - 2 : found;
-            return chunks[chunk][PAIR * (index - starts[chunk]) + part];
+            return chunks[chunk][PAIR * (index - known[chunk]) + part];
         }
     }
 
@@ -50,15 +54,15 @@ public final class AtomMap implements Datum {
         this.many = many;
     }
 
-    private static AtomMap of(Atom[][] chunks, long atomBytes) {
-        return chunks.length == 1 ? new AtomMap(chunks[0], null) : new AtomMap(null, Chunked.of(chunks, atomBytes));
+    private static AtomMap of(Atom[][] chunks, int atoms, long atomBytes) {
+        return chunks.length == 1 ? new AtomMap(chunks[0], null) : new AtomMap(null, new Chunked(chunks, atoms / PAIR, atomBytes));
     }
 
     /** The map of an array of keys, each followed by its value; keys must be sorted and differ; the array is taken over. */
     public static AtomMap ofSortedPairs(Atom[] pairs) {
         return pairs.length == 0 ? EMPTY
                 : pairs.length <= ChunkCollector.CHUNK_LIMIT_ATOMS ? new AtomMap(pairs, null)
-                : of(ChunkCollector.split(pairs, pairs.length, PAIR), ChunkCollector.atomBytes(pairs));
+                : of(ChunkCollector.split(pairs, pairs.length, PAIR), pairs.length, ChunkCollector.atomBytes(pairs));
     }
 
     /**
@@ -203,22 +207,15 @@ public final class AtomMap implements Datum {
 
     /** Whether this has every pair of another. */
     public boolean includes(AtomMap other) {
-        for (int i = 0; i < other.size(); i++) {
-            if (!other.value(i).equals(get(other.key(i)))) {
-                return false;
-            }
+        if (other.size() == 1) {
+            return other.pairs[1].equals(get(other.pairs[0]));
         }
-        return true;
+        return other.size() <= size() && ChunkCollector.hasEach(chunks(), other.chunks(), PAIR, true);
     }
 
     /** Whether this has no pair of another. */
     public boolean excludes(AtomMap other) {
-        for (int i = 0; i < other.size(); i++) {
-            if (other.value(i).equals(get(other.key(i)))) {
-                return false;
-            }
-        }
-        return true;
+        return other.size() > size() ? other.excludes(this) : other.isEmpty() || ChunkCollector.hasEach(chunks(), other.chunks(), PAIR, false);
     }
 
     /** Which value a key gets; null for none. */
@@ -240,31 +237,41 @@ public final class AtomMap implements Datum {
             int chunk = ChunkCollector.find(chunks, next, change[at]);
             int until = chunk + 1 == chunks.length ? change.length : ChunkCollector.findBehind(change, at, chunks[chunk + 1][0], PAIR);
             result.take(chunks, next, chunk);
-            result.add(chunks[chunk], combineChunk(chunks[chunk], change, at, until, choice));
+            result.add(chunks[chunk], combineChunk(chunks[chunk], change, at, until, choice, result));
             next = chunk + 1;
             at = until;
         }
         result.take(chunks, next, chunks.length);
-        return !result.isChanged() ? this : result.atoms() == 0 ? EMPTY : of(result.chunks(), atomBytes() + result.addedBytes());
+        return !result.isChanged() ? this : result.atoms() == 0 ? EMPTY : of(result.chunks(), result.atoms(), atomBytes() + result.addedBytes());
     }
 
-    private static Atom[] combineChunk(Atom[] chunk, Atom[] change, int from, int to, Choice choice) {
+    private static Atom[] combineChunk(Atom[] chunk, Atom[] change, int from, int to, Choice choice, ChunkCollector result) {
         Atom[] combined = new Atom[chunk.length + to - from];
         int count = 0;
+        int copied = 0;
         boolean changed = false;
-        for (int i = 0, j = from; i < chunk.length || j < to; ) {
-            int order = i == chunk.length ? 1 : j == to ? -1 : chunk[i].compareSame(change[j]);
-            Atom key = order <= 0 ? chunk[i] : change[j];
-            Atom mine = order <= 0 ? chunk[i + 1] : null;
-            Atom value = order < 0 ? mine : choice.value(key, mine, change[j + 1]);
+        for (int j = from; j < to; j += PAIR) {
+            int at = ChunkCollector.skipTo(chunk, copied, change[j], PAIR);
+            Atom mine = at < chunk.length && chunk[at].equals(change[j]) ? chunk[at + 1] : null;
+            Atom key = mine != null ? chunk[at] : change[j];
+            Atom value = choice.value(key, mine, change[j + 1]);
+            System.arraycopy(chunk, copied, combined, count, at - copied);
+            count += at - copied;
+            copied = mine != null ? at + PAIR : at;
+            if (mine != null) {
+                result.count(key, -1);
+                result.count(mine, -1);
+            }
             if (value != null) {
                 combined[count++] = key;
                 combined[count++] = value;
+                result.count(key, 1);
+                result.count(value, 1);
             }
             changed |= value != mine;
-            i += order <= 0 ? PAIR : 0;
-            j += order >= 0 ? PAIR : 0;
         }
+        System.arraycopy(chunk, copied, combined, count, chunk.length - copied);
+        count += chunk.length - copied;
         return !changed ? chunk : count == combined.length ? combined : Arrays.copyOf(combined, count);
     }
 
@@ -283,7 +290,7 @@ public final class AtomMap implements Datum {
 
     @Override
     public int size() {
-        return pairs != null ? pairs.length / PAIR : many.size();
+        return pairs != null ? pairs.length / PAIR : many.size;
     }
 
     @Override
@@ -306,7 +313,8 @@ public final class AtomMap implements Datum {
 
     @Override
     public boolean equals(Object object) {
-        return object == this || object instanceof AtomMap other && other.size() == size() && Arrays.equals(other.flatten(), flatten());
+        return object == this || object instanceof AtomMap other && other.size() == size()
+                && (pairs != null && other.pairs != null ? Arrays.equals(pairs, other.pairs) : ChunkCollector.areEqual(chunks(), other.chunks()));
     }
 
     @Override

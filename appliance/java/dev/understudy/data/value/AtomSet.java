@@ -106,47 +106,25 @@ public final class AtomSet implements Datum {
     }
 
     public static boolean contains(Datum set, Atom atom) {
-        if (set instanceof AtomSet many) {
-            Atom[][] chunks = many.chunks;
-            int low = 0;
-            int high = chunks.length - 1;
-            while (low <= high) {
-                int middle = low + high >>> 1;
-                Atom[] chunk = chunks[middle];
-                if (atom.compareSame(chunk[0]) < 0) {
-                    high = middle - 1;
-                } else if (atom.compareSame(chunk[chunk.length - 1]) > 0) {
-                    low = middle + 1;
-                } else {
-                    return Arrays.binarySearch(chunk, atom, Atom::compareSame) >= 0;
-                }
-            }
-            return false;
+        if (set instanceof AtomSet many && many.size > 0) {
+            Atom[] chunk = many.chunks[ChunkCollector.find(many.chunks, 0, atom)];
+            int at = ChunkCollector.findBehind(chunk, 0, atom, 1);
+            return at < chunk.length && chunk[at].equals(atom);
         }
-        return set.equals(atom);
+        return atom.equals(set);
     }
 
     /** Whether {@code a} contains every atom of {@code b}. */
     public static boolean includes(Datum a, Datum b) {
-        if (b.size() > a.size()) {
-            return false;
-        }
-        for (Iterator<Atom> atoms = iterator(b); atoms.hasNext(); ) {
-            if (!contains(a, atoms.next())) {
-                return false;
-            }
-        }
-        return true;
+        return b instanceof Atom atom ? contains(a, atom) : b.isEmpty() || b.size() <= a.size() && ChunkCollector.hasEach(chunks(a), chunks(b), 1, true);
     }
 
     /** Whether {@code a} contains no atom of {@code b}. */
     public static boolean excludes(Datum a, Datum b) {
-        for (Iterator<Atom> atoms = iterator(b); atoms.hasNext(); ) {
-            if (contains(a, atoms.next())) {
-                return false;
-            }
+        if (b.size() > a.size()) {
+            return excludes(b, a);
         }
-        return true;
+        return b instanceof Atom atom ? !contains(a, atom) : b.isEmpty() || ChunkCollector.hasEach(chunks(a), chunks(b), 1, false);
     }
 
     /** Visits, in order, the atoms that are in one of two sets only; what the two share as a whole is not looked at. */
@@ -250,7 +228,7 @@ public final class AtomSet implements Datum {
             int chunk = ChunkCollector.find(source, next, change[at]);
             int until = chunk + 1 == source.length ? change.length : ChunkCollector.findBehind(change, at, source[chunk + 1][0], 1);
             result.take(source, next, chunk);
-            result.add(source[chunk], mergeChunk(source[chunk], change, at, until, how));
+            result.add(source[chunk], mergeChunk(source[chunk], change, at, until, how, result));
             next = chunk + 1;
             at = until;
         }
@@ -260,32 +238,30 @@ public final class AtomSet implements Datum {
                 : new AtomSet(result.chunks(), result.atoms(), bytes);
     }
 
-    private static Atom[] mergeChunk(Atom[] chunk, Atom[] change, int from, int to, Merge how) {
-        Atom[] merged = new Atom[chunk.length + to - from];
+    private static Atom[] mergeChunk(Atom[] chunk, Atom[] change, int from, int to, Merge how, ChunkCollector result) {
+        Atom[] merged = new Atom[how == Merge.MINUS ? chunk.length : chunk.length + to - from];
         int count = 0;
-        int i = 0;
-        int j = from;
+        int copied = 0;
         boolean changed = false;
-        while (i < chunk.length || j < to) {
-            int order = i == chunk.length ? 1 : j == to ? -1 : chunk[i].compareSame(change[j]);
-            if (order < 0) {
-                merged[count++] = chunk[i++];
-            } else if (order > 0) {
-                if (how != Merge.MINUS) {
-                    merged[count++] = change[j];
-                    changed = true;
-                }
-                j++;
-            } else {
-                if (how == Merge.UNION) {
-                    merged[count++] = chunk[i];
-                } else {
-                    changed = true;
-                }
-                i++;
-                j++;
+        for (int j = from; j < to; j++) {
+            int at = ChunkCollector.skipTo(chunk, copied, change[j], 1);
+            boolean isThere = at < chunk.length && chunk[at].equals(change[j]);
+            System.arraycopy(chunk, copied, merged, count, at - copied);
+            count += at - copied;
+            copied = isThere ? at + 1 : at;
+            if (isThere && how == Merge.UNION) {
+                merged[count++] = chunk[at];
+            } else if (isThere) {
+                result.count(chunk[at], -1);
+                changed = true;
+            } else if (how != Merge.MINUS) {
+                merged[count++] = change[j];
+                result.count(change[j], 1);
+                changed = true;
             }
         }
+        System.arraycopy(chunk, copied, merged, count, chunk.length - copied);
+        count += chunk.length - copied;
         return !changed ? chunk : count == merged.length ? merged : Arrays.copyOf(merged, count);
     }
 
@@ -346,22 +322,7 @@ public final class AtomSet implements Datum {
 
     @Override
     public boolean equals(Object object) {
-        if (object == this) {
-            return true;
-        }
-        if (!(object instanceof AtomSet other) || other.size != size) {
-            return false;
-        }
-        Iterator<Atom> left = iterator(this);
-        Iterator<Atom> right = iterator(other);
-        while (left.hasNext()) {
-            Atom a = left.next();
-            Atom b = right.next();
-            if (a != b && !a.equals(b)) {
-                return false;
-            }
-        }
-        return true;
+        return object == this || object instanceof AtomSet other && other.size == size && ChunkCollector.areEqual(chunks, other.chunks);
     }
 
     @Override

@@ -21,7 +21,7 @@ final class ChunkCollector {
      * @param unit how many atoms belong together, so that no chunk ends between them
      */
     ChunkCollector(Atom[][] origin, int atoms, int more, int unit) {
-        this.chunks = new Atom[origin.length + more / CHUNK_LIMIT_ATOMS + 2][];
+        this.chunks = new Atom[origin.length + more / CHUNK_LIMIT_ATOMS][];
         this.atoms = atoms;
         this.unit = unit;
     }
@@ -71,6 +71,63 @@ final class ChunkCollector {
         return from + low * unit;
     }
 
+    /** As {@link #findBehind}, but costs one comparison if the place is {@code from}, as it mostly is in a walk through two similar arrays. */
+    static int skipTo(Atom[] atoms, int from, Atom bound, int unit) {
+        return from == atoms.length || atoms[from].compareSame(bound) >= 0 ? from : findBehind(atoms, from + unit, bound, unit);
+    }
+
+    /**
+     * Whether every one of some elements or pairs is among others, or else whether none is. The cost follows the number of those that are sought.
+     *
+     * @param chunks at least one
+     */
+    static boolean hasEach(Atom[][] chunks, Atom[][] sought, int unit, boolean isExpected) {
+        int chunk = 0;
+        int at = 0;
+        for (Atom[] part : sought) {
+            for (int i = 0; i < part.length; i += unit) {
+                if (chunk + 1 < chunks.length && chunks[chunk + 1][0].compareSame(part[i]) <= 0) {
+                    chunk = find(chunks, chunk + 1, part[i]);
+                    at = 0;
+                }
+                Atom[] atoms = chunks[chunk];
+                at = skipTo(atoms, at, part[i], unit);
+                boolean hasKey = at < atoms.length && atoms[at].equals(part[i]);
+                if ((hasKey && (unit == 1 || atoms[at + 1].equals(part[i + 1]))) != isExpected) {
+                    return false;
+                }
+                at += hasKey ? unit : 0;
+            }
+        }
+        return true;
+    }
+
+    /** Whether two lists of chunks with the same number of atoms hold equal ones. Skips the chunks that they share. */
+    static boolean areEqual(Atom[][] one, Atom[][] other) {
+        int chunk = 0;
+        int at = 0;
+        for (Atom[] atoms : one) {
+            for (int i = 0; i < atoms.length; ) {
+                int length = Math.min(atoms.length - i, other[chunk].length - at);
+                if ((atoms != other[chunk] || i != at) && !Arrays.equals(atoms, i, i + length, other[chunk], at, at + length)) {
+                    return false;
+                }
+                i += length;
+                at += length;
+                if (at == other[chunk].length) {
+                    chunk++;
+                    at = 0;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Counts the memory of an atom that enters a chunk, with a sign of 1, or leaves it, with -1. */
+    void count(Atom atom, int sign) {
+        addedBytes += sign * (Integer.BYTES + atom.footprintBytes());
+    }
+
     /** Takes over chunks as they are. */
     void take(Atom[][] source, int from, int to) {
         reserve(to - from);
@@ -78,10 +135,9 @@ final class ChunkCollector {
         count += to - from;
     }
 
-    /** Puts a chunk in the place of another. */
+    /** Puts a chunk in the place of another. The caller has passed the atoms that differ to {@link #count}. */
     void add(Atom[] before, Atom[] chunk) {
         changed |= before != chunk;
-        addedBytes += atomBytes(chunk) - atomBytes(before);
         atoms += chunk.length - before.length;
         if (chunk.length > CHUNK_LIMIT_ATOMS) {
             Atom[][] parts = split(chunk, chunk.length, unit);
@@ -92,7 +148,8 @@ final class ChunkCollector {
             System.arraycopy(chunk, 0, joined, last.length, chunk.length);
             chunks[count - 1] = joined;
         } else if (chunk.length > 0) {
-            take(new Atom[][] {chunk}, 0, 1);
+            reserve(1);
+            chunks[count++] = chunk;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.understudy.serve.transact;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.EffortLimit;
+import dev.understudy.data.engine.Lookups;
 import dev.understudy.data.engine.TransactRequest;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.monitor.TextParts;
@@ -17,6 +18,7 @@ public final class LongAnswer implements TextParts {
 
     private final PendingTransaction transaction;
     private final DatabaseSnapshot snapshot;
+    private final Lookups lookups;
     private final JsonWriter text = new JsonWriter(FIRST_BYTES);
     private final Supplier<TransactRequest> start;
     private TransactRequest request;
@@ -25,13 +27,18 @@ public final class LongAnswer implements TextParts {
     private boolean isHandedOver;
     private boolean isComplete;
 
-    /** @param reserved whether the database is one of the server's own */
+    /**
+     * Call on the writer, with nothing half done.
+     *
+     * @param reserved whether the database is one of the server's own
+     */
     LongAnswer(PendingTransaction transaction, Database database, DatabaseSnapshot snapshot, boolean reserved, long nowMs) {
         this.transaction = transaction;
         this.snapshot = snapshot;
+        this.lookups = new Lookups(database, snapshot, transaction.params());
         this.start = () -> {
             Database view = database.readOnlyView(snapshot);
-            return TransactRequest.read(view, transaction.context(view, true, reserved, nowMs, EffortLimit.UNLIMITED), transaction.params(), text);
+            return TransactRequest.read(view, lookups, transaction.context(view, true, reserved, nowMs, EffortLimit.UNLIMITED), transaction.params(), text);
         };
         JsonRpcWriter.beginReply(text, transaction.request());
     }
@@ -72,7 +79,7 @@ public final class LongAnswer implements TextParts {
 
     @Override
     public long heldBytes() {
-        return (request == null ? 0 : request.heldBytes()) + text.array().length + transaction.request().text().length;
+        return (request == null ? 0 : request.heldBytes()) + lookups.heldBytes() + text.array().length + transaction.request().text().length;
     }
 
     /** All of it, for a client to which it cannot go in parts. */

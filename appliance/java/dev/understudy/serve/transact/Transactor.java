@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Transactor {
     /** What a transaction may take on an I/O loop. */
-    private static final EffortLimit ON_LOOP = new EffortLimit(4096, 256, 1 << 20);
+    private static final EffortLimit ON_LOOP = new EffortLimit(4096, 1 << 17, 256, 1 << 20);
     /** Waiting transactions are executed again right after each batch. Those of a client that has more than this take turns with other clients. */
     private static final int PROMPT_WAITS_LIMIT = 64;
     private static final Logger LOG = LoggerFactory.getLogger("transaction");

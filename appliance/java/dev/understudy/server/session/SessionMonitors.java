@@ -6,7 +6,6 @@ import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.monitor.Audience;
 import dev.understudy.data.monitor.Commit;
 import dev.understudy.data.monitor.ConditionChange;
 import dev.understudy.data.monitor.ConditionSwitch;
@@ -27,12 +26,8 @@ import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +60,7 @@ final class SessionMonitors {
     private final SessionOutput output;
     private final Connection connection;
     private final Sessions all;
-    private final Map<MessageId, Watch> watches = new HashMap<>();
+    private final Watches watches = new Watches();
     /** Held for the download that is under way, else null. */
     private DumpQueue.Turn turn;
     /** Starts the request again that waits for a turn; or null. */
@@ -80,25 +75,6 @@ final class SessionMonitors {
     private boolean closed;
     private volatile List<String> resumable = List.of();
     private final AtomicLong conditionChanges = new AtomicLong();
-
-    /** A monitor with the database that it watches. */
-    private static final class Watch {
-        private final ServedDatabase database;
-        private final Monitor monitor;
-        /** Null until the monitor has begun. */
-        private Audience audience;
-        /** Whether the connection has the whole reply. */
-        private boolean hasContents;
-        private boolean isEnded;
-        private long chargedBytes;
-        /** Delays the start of a monitor of {@code _Server}. */
-        private BooleanSupplier isIndexDue = () -> false;
-
-        Watch(ServedDatabase database, Monitor monitor) {
-            this.database = database;
-            this.monitor = monitor;
-        }
-    }
 
     SessionMonitors(Session session, SessionOutput output, Connection connection, Sessions all) {
         this.session = session;
@@ -120,7 +96,7 @@ final class SessionMonitors {
 
     /** Whether the client watches {@code _Server}, as those do who look for a leader. */
     boolean watchesServer() {
-        return watches.values().stream().anyMatch(watch -> watch.database.isReserved());
+        return watches.groups().stream().anyMatch(group -> group.database.isReserved());
     }
 
     /** The databases whose contents the client has, if it also watches {@code _Server}, like the libraries that reconnect and resume. Thread-safe. */
@@ -174,7 +150,7 @@ final class SessionMonitors {
         ServedDatabase database = session.database(request.params(), request.method());
         MonitorParameters parameters = MonitorParameters.read(method, request.params());
         MessageId id = new MessageId(parameters.id());
-        if (watches.containsKey(id)) {
+        if (watches.get(id) != null) {
             throw parameters.duplicateId();
         }
         if (request.text().length <= LONG_REQUEST_BYTES) {
@@ -207,7 +183,7 @@ final class SessionMonitors {
     }
 
     private void opened(JsonRpcMessage request, Watch watch) {
-        watches.put(new MessageId(watch.monitor.id()), watch);
+        watches.add(watch);
         charge(watch);
         if (watch.database.isReserved()) {
             watch.isIndexDue = all.means().databases().whileIndexIsDue();
@@ -222,7 +198,7 @@ final class SessionMonitors {
      * Returns whether it did.
      */
     boolean leaveStaleCopy() {
-        ServedDatabase stale = watches.values().stream().map(watch -> watch.database).filter(database -> database.model().sendsClientsAway())
+        ServedDatabase stale = watches.groups().stream().map(group -> group.database).filter(database -> database.model().sendsClientsAway())
                 .findAny().orElse(null);
         if (stale == null || !watchesServer() || connection.isUnix()) {
             return false;
@@ -291,12 +267,14 @@ final class SessionMonitors {
             opening.beginArray().value(found).value(rows.lastId().toString()).put(',');
         }
         watch.audience = watch.database.add(session);
-        watch.monitor.join(watch.audience, () -> flush(watch, false));
+        watch.group.audience = watch.audience;
+        watch.monitor.join(watch.audience, () -> watch.group.due.add(watch), () -> flush(watch, false));
         send(watch, rows, opening.toByteArray(), tellsSince ? SINCE_END : END);
         output.afterwards(() -> {
             watch.hasContents = true;
-            resumable = !watchesServer() ? List.of() : watches.values().stream().filter(one -> one.hasContents && !one.database.isReserved())
-                    .map(one -> one.database.name()).distinct().toList();
+            resumable = !watchesServer() ? List.of() : watches.groups().stream()
+                    .filter(group -> !group.database.isReserved() && group.all.stream().anyMatch(one -> one.hasContents))
+                    .map(group -> group.database.name()).distinct().toList();
             endTurn();
         });
         send(watch, next);
@@ -373,13 +351,12 @@ final class SessionMonitors {
         Watch watch = watches.get(oldId);
         if (watch == null) {
             throw change.unknownId();
-        } else if (!newId.equals(oldId) && watches.containsKey(newId)) {
+        } else if (!newId.equals(oldId) && watches.get(newId) != null) {
             throw change.duplicateId();
         }
         ConditionSwitch conditions = watch.monitor.prepare(change);
         conditionChanges.incrementAndGet();
-        watches.remove(oldId);
-        watches.put(newId, watch);
+        watches.rename(watch, newId);
         if (conditions.isEmpty()) {
             finish(request, watch, conditions);
             return;
@@ -441,7 +418,7 @@ final class SessionMonitors {
      * monitor_cond_since: it would resume from an older one, and keep rows that came and went meanwhile.
      */
     void repeatLastIds() {
-        for (Watch watch : watches.values()) {
+        for (Watch watch : watches.all()) {
             send(watch, watch.monitor.repeatLastId());
         }
     }
@@ -460,7 +437,7 @@ final class SessionMonitors {
             session.refuse(request, "invalid parameters");
             return;
         }
-        Watch watch = watches.remove(id);
+        Watch watch = watches.get(id);
         if (watch == null) {
             session.refuse(request, "unknown monitor");
             return;
@@ -469,14 +446,13 @@ final class SessionMonitors {
         session.replyEmpty(request);
     }
 
-    /** Ends a monitor that is not among the watches any more. */
     private void end(Watch watch) {
         watch.isEnded = true;
         charge(watch);
         if (watch.audience != null) {
             watch.monitor.close();
         }
-        if (watches.values().stream().noneMatch(other -> other.database == watch.database)) {
+        if (watches.remove(watch)) {
             watch.database.remove(session);
         }
     }
@@ -500,17 +476,20 @@ final class SessionMonitors {
     }
 
     private void flush(boolean always) {
-        if (watches.isEmpty()) {
-            return;
-        }
-        // A send may close the connection, which empties the map.
-        for (Iterator<Watch> all = watches.values().iterator(); !closed && all.hasNext(); ) {
-            flush(all.next(), always);
+        for (Watches.Group group : watches.groups()) {
+            if (group.audience == null || always && group.database.isReserved()) {
+                continue;
+            } else if (always) {
+                group.audience.advance();
+            }
+            for (Watch watch : List.copyOf(group.due)) {
+                flush(watch, always);
+            }
         }
     }
 
     private void flush(Watch watch, boolean always) {
-        if (!isLive(watch) || always && watch.database.isReserved()) {
+        if (!isLive(watch)) {
             return;
         }
         Commit head = always ? watch.audience.advance() : watch.audience.place();
@@ -519,6 +498,9 @@ final class SessionMonitors {
         } else {
             watch.monitor.hold(head);
             output.recharge();
+        }
+        if (!watch.monitor.isDue()) {
+            watch.group.due.remove(watch);
         }
         charge(watch);
     }
@@ -532,11 +514,12 @@ final class SessionMonitors {
      * reconnects.
      */
     private void sendIndex() {
-        for (Iterator<Watch> all = watches.values().iterator(); !closed && all.hasNext(); ) {
-            Watch watch = all.next();
-            if (watch.database.isReserved() && isLive(watch)) {
-                watch.database.model().refreshIndex();
-                send(watch, watch.monitor.flushAlone());
+        for (Watches.Group group : watches.groups()) {
+            if (group.database.isReserved() && group.audience != null) {
+                group.database.model().refreshIndex();
+                for (Watch watch : List.copyOf(group.audience.place() == group.database.history().head() ? group.due : group.all)) {
+                    send(watch, isLive(watch) ? watch.monitor.flushAlone() : null);
+                }
             }
         }
     }
@@ -587,12 +570,11 @@ final class SessionMonitors {
             forgotten.add(database);
             return;
         }
-        for (Map.Entry<MessageId, Watch> entry : List.copyOf(watches.entrySet())) {
-            if (entry.getValue().database == database) {
-                watches.remove(entry.getKey());
-                end(entry.getValue());
+        for (Watch watch : watches.of(database)) {
+            if (!watch.isEnded) {
+                end(watch);
                 if (session.isDatabaseChangeAware()) {
-                    tellCanceled(entry.getKey());
+                    tellCanceled(watch.id);
                 }
             }
         }
@@ -608,7 +590,7 @@ final class SessionMonitors {
 
     /** How many transactions of a database the client was not sent yet; -1 as long as it does not have the contents. */
     long unsent(ServedDatabase database) {
-        List<Watch> here = watches.values().stream().filter(watch -> watch.database == database).toList();
+        List<Watch> here = watches.of(database);
         long untold = here.stream().mapToLong(watch -> watch.monitor.untold(database.history().head())).max().orElse(0);
         return !here.stream().allMatch(watch -> watch.hasContents) ? -1 : connection.queuedBytes() > 0 || !output.isIdle() ? Math.max(1, untold) : untold;
     }
@@ -621,10 +603,6 @@ final class SessionMonitors {
             all.dumps().withdraw(queued);
             runRetry();
         }
-        for (Iterator<Watch> all = watches.values().iterator(); all.hasNext(); ) {
-            Watch watch = all.next();
-            all.remove();
-            end(watch);
-        }
+        watches.all().forEach(this::end);
     }
 }

@@ -20,10 +20,12 @@ class PartwiseResultsTest {
 
     private final Stage stage = Stage.of("'Ship':{'isRoot':true,'columns':{'name':{'type':'string'},'crew':{'type':'integer'}}}");
 
-    private String inParts(String operations, int partBytes) {
+    private String inParts(DatabaseSnapshot snapshot, String operations, int partBytes) {
         JsonWriter text = new JsonWriter();
         TransactionContext context = new TransactionContext(true, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
-        TransactRequest request = TransactRequest.read(stage.database, context, new JsonReader(Stage.bytes(Stage.json("['D'," + operations + "]"))), text);
+        byte[] params = Stage.bytes(Stage.json("['D'," + operations + "]"));
+        Lookups lookups = new Lookups(stage.database, snapshot, new JsonReader(params));
+        TransactRequest request = TransactRequest.read(stage.database.readOnlyView(snapshot), lookups, context, new JsonReader(params), text);
         StringBuilder all = new StringBuilder();
         int from = 0;
         boolean complete;
@@ -45,7 +47,7 @@ class PartwiseResultsTest {
         for (String request : REQUESTS) {
             String whole = stage.play(request);
             for (int partBytes : new int[] {2, 50, 333, 4_000, 1 << 20}) {
-                assertEquals(whole, inParts(request, partBytes), () -> request + " in parts of " + partBytes + " bytes");
+                assertEquals(whole, inParts(stage.database.snapshot(), request, partBytes), () -> request + " in parts of " + partBytes + " bytes");
             }
         }
     }

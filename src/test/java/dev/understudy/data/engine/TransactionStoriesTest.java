@@ -149,7 +149,7 @@ class TransactionStoriesTest {
     @Test
     void lookingAtTooManyRowsIsRefusedUntilItIsAllowed() {
         stage.play(Stage.insert("Actor", 1, "'name':'Ann'"), Stage.insert("Actor", 2, "'name':'Bob'"));
-        stage.effort = new EffortLimit(1, Integer.MAX_VALUE, Long.MAX_VALUE);
+        stage.effort = new EffortLimit(1, Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
         assertEquals("", stage.play(Stage.insert("Actor", 3, ""), "{'op':'delete','table':'Actor','where':[['age','==',0]]}"));
         assertEquals(new TransactOutcome.TooLong(), stage.outcome);
         assertEquals(2, stage.database.rowCount(stage.database.schema().table("Actor")));

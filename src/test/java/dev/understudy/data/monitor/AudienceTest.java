@@ -23,7 +23,7 @@ class AudienceTest {
         Monitor monitor = db.open(MonitorMethod.MONITOR_COND_SINCE,
                 "['P','m',{'T':{'columns':['a','b'],'where':[['a','==',%d],['a','==',-1]]}},'%s']".formatted(value, UuidAtom.ZERO));
         monitor.begin(db.moment());
-        monitor.join(audience, () -> woken.add(value));
+        monitor.join(audience, () -> { }, () -> woken.add(value));
         monitor.keepUp();
         return monitor;
     }

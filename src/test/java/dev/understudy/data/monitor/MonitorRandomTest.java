@@ -315,7 +315,7 @@ class MonitorRandomTest {
         }
         client.place = moment.snapshot();
         if (carries) {
-            client.monitor.join(audience, () -> client.isWoken = true);
+            client.monitor.join(audience, () -> { }, () -> client.isWoken = true);
         }
         assertHolds(client);
     }

@@ -57,6 +57,11 @@ public final class PendingTransaction {
             return "a client";
         }
 
+        /** A transaction that writes is refused if its answer is longer than this. Called on the writer. */
+        default long answerLimitBytes(PendingTransaction transaction) {
+            return Long.MAX_VALUE;
+        }
+
         /** Takes the answer: one message in {@code text[from, to)}, which may be used for something else afterwards. Any thread may call. */
         void answer(PendingTransaction transaction, byte[] text, int from, int to);
 

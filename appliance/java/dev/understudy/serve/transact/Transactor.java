@@ -188,6 +188,9 @@ public final class Transactor {
         boolean forwards = elsewhere != null && !OperationSurvey.changesNothing(transaction.params());
         TransactOutcome outcome = forwards ? TransactRequest.screen(database, context, transaction.params(), batch.answers())
                 : TransactRequest.execute(database, context, transaction.params(), batch.answers());
+        if (refusesAnswer(transaction, outcome, answerFrom)) {
+            return true;
+        }
         switch (outcome) {
             case TransactOutcome.TooLong() -> {
                 batch.answers().truncate(answerFrom);
@@ -199,7 +202,8 @@ public final class Transactor {
                 } else if (effort == ON_LOOP || means.budget().dropCaches()) {
                     return mayTakeLong && executeGuarded(transaction, true);
                 } else {
-                    refuseResults(transaction, effort, answerFrom);
+                    refuseResults(transaction, "the transaction needs more than the " + effort.memoryBytes()
+                            + " bytes of memory that are free; change or select fewer rows at a time", answerFrom);
                 }
             }
             case TransactOutcome.Waiting(long timeoutMillis) -> {
@@ -279,12 +283,27 @@ public final class Transactor {
         }
     }
 
-    private void refuseResults(PendingTransaction transaction, EffortLimit effort, int answerFrom) {
+    /** Undoes and refuses a transaction whose answer is too long to reach its client. Returns whether it did. */
+    private boolean refusesAnswer(PendingTransaction transaction, TransactOutcome outcome, int answerFrom) {
+        long limitBytes = transaction.client().answerLimitBytes(transaction);
+        boolean isAnswered = outcome instanceof TransactOutcome.Committed || outcome instanceof TransactOutcome.Failed;
+        if (!isAnswered || batch.answers().length() - answerFrom <= limitBytes) {
+            return false;
+        }
+        if (outcome instanceof TransactOutcome.Committed committed) {
+            database.revert(committed.changes());
+        }
+        batch.answers().truncate(answerFrom);
+        refuseResults(transaction, "the results exceed the " + limitBytes + " bytes that the servers have the memory to forward"
+                + "; select in a transaction that does not write, or send it to the active server or leader", answerFrom);
+        return true;
+    }
+
+    private void refuseResults(PendingTransaction transaction, String reason, int answerFrom) {
         JsonWriter answers = batch.answers();
         JsonRpcWriter.beginReply(answers, transaction.request());
         answers.beginArray();
-        new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the transaction needs more than the " + effort.memoryBytes()
-                + " bytes of memory that are free; change or select fewer rows at a time").write(answers);
+        new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, reason).write(answers);
         answers.endArray();
         finish(transaction, new TransactOutcome.Failed(), null, answerFrom);
     }

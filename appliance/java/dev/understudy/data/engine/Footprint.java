@@ -19,7 +19,7 @@ public final class Footprint {
     private final Consumer<Atom> atomCounter = this::discountIfRecent;
     private long bytes;
 
-    Footprint() {}
+    public Footprint() {}
 
     /** The size of a database, in which a value that many rows share counts once. Reads every row. */
     public static long of(DatabaseSnapshot snapshot) {
@@ -41,6 +41,11 @@ public final class Footprint {
         long before = bytes;
         count(row);
         return bytes - before;
+    }
+
+    /** The same, with what its table needs for it. */
+    public long measure(TableSchema table, Row row) {
+        return slotBytes(table) + measure(row);
     }
 
     private void count(Row row) {

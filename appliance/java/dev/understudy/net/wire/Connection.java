@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,7 @@ public final class Connection {
     private final AtomicLong workNs = new AtomicLong();
     private volatile ClientName clientName;
     private ConnectionHandler handler;
+    private Consumer<MessagePart> partTaker;
     /** Null unless there is a recording. */
     private RecordedInput turnTaker;
     private boolean batchDelivered;
@@ -200,6 +202,20 @@ public final class Connection {
     /** Hands over messages again, first those that came in meanwhile. */
     public void resume() {
         onLoop(() -> inbox.setPaused(false));
+    }
+
+    /**
+     * Hands over the rows of a monitor's long messages as they arrive, so that these may have any length. Parts keep their order with the messages, and
+     * obey {@link #pause}. The handler then gets each such message with only its last rows. Call on the loop.
+     */
+    public void receiveRowsInParts(Consumer<MessagePart> taker) {
+        partTaker = taker;
+        inbox.cutRows();
+    }
+
+    void deliver(MessagePart part) {
+        MessageLog.received(name, part);
+        guarded(() -> partTaker.accept(part));
     }
 
     /** A message is complete and well-formed, and it is its turn. */

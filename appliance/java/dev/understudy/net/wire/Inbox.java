@@ -26,7 +26,7 @@ final class Inbox implements MessageAssembler.Sink {
     private final IoLoops loops;
     private final MessageAssembler assembler;
     private final PendingEchoes echoes;
-    /** Each a {@link JsonRpcMessage}, an {@link Echo} or a {@link LargeText}. */
+    /** Each a {@link JsonRpcMessage}, an {@link Echo}, a {@link MessagePart} or a {@link LargeText}. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(2);
     private long waitingBytes;
     private long echoedBytes;
@@ -159,6 +159,17 @@ final class Inbox implements MessageAssembler.Sink {
         return !closed;
     }
 
+    /** As {@link Connection#receiveRowsInParts}. */
+    void cutRows() {
+        assembler.cutRows(part -> {
+            if (waiting.isEmpty() && mayDeliver(part)) {
+                deliver(part);
+            } else {
+                enqueue(part, length(part));
+            }
+        });
+    }
+
     private Object whole(JsonRpcMessage message) {
         return message.isEchoRequest() ? echoes.of(message) : message;
     }
@@ -180,6 +191,8 @@ final class Inbox implements MessageAssembler.Sink {
                 echoedBytes += echo.length();
                 updateReading();
             }
+        } else if (whole instanceof MessagePart part) {
+            connection.deliver(part);
         } else {
             connection.deliver((JsonRpcMessage) whole);
             if (paused) {
@@ -190,7 +203,11 @@ final class Inbox implements MessageAssembler.Sink {
     }
 
     private static int length(Object whole) {
-        return whole instanceof Echo echo ? echo.length() : ((JsonRpcMessage) whole).text().length;
+        return switch (whole) {
+            case Echo echo -> echo.length();
+            case MessagePart part -> part.text().length;
+            default -> ((JsonRpcMessage) whole).text().length;
+        };
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -60,9 +61,18 @@ final class MessageAssembler {
     private int tailUsed;
     private int length;
     private long heldBytes;
+    /** Null unless long messages are cut. */
+    private Consumer<MessagePart> parts;
+    /** Of the text that has not ended, if that may be cut. */
+    private RowCutter cutter;
 
     MessageAssembler(IntSupplier limitBytes) {
         this.limitBytes = limitBytes;
+    }
+
+    /** From the next text on, the rows of a long one go to {@code taker} as they come, and the sink gets the text without them. */
+    void cutRows(Consumer<MessagePart> taker) {
+        parts = taker;
     }
 
     /**
@@ -75,7 +85,7 @@ final class MessageAssembler {
         while (at < to) {
             int end = scan(bytes, at, to);
             if (end < 0) {
-                if (framer.insideText() && keep(bytes, at, to, sink)) {
+                if (framer.insideText() && keepOrCut(bytes, at, to, sink)) {
                     noteHeld(sink);
                 }
                 return;
@@ -127,13 +137,40 @@ final class MessageAssembler {
         if (!keep(bytes, from, to, sink)) {
             return false;
         }
-        LargeText text = new LargeText(new ArrayList<>(chunks), length);
-        discard(sink);
-        // Read after the copy, which may otherwise lack pieces unnoticed.
-        if (isAbandoned) {
+        LargeText text = take(sink);
+        if (text == null) {
             return false;
         }
         return text.length() > WireLimits.LARGE_MESSAGE_BYTES ? sink.largeText(text) : sink.text(text.join());
+    }
+
+    private boolean keepOrCut(byte[] bytes, int from, int to, Sink sink) {
+        if (length == 0) {
+            cutter = parts == null ? null : new RowCutter();
+        }
+        int cut = cutter == null ? -1 : cutter.scan(bytes, from, to);
+        if (cut < 0 || length + cut - from < WireLimits.PART_BYTES) {
+            return keep(bytes, from, to, sink);
+        }
+        byte[] closing = cutter.closing();
+        if (!keep(bytes, from, cut, sink) || !keep(closing, 0, closing.length, sink)) {
+            return false;
+        }
+        LargeText part = take(sink);
+        if (part == null) {
+            return false;
+        }
+        parts.accept(new MessagePart(part.join()));
+        byte[] opening = cutter.opening();
+        return keep(opening, 0, opening.length, sink) && keep(bytes, cut + 1, to, sink);
+    }
+
+    /** Returns what is held, or null if it was abandoned. */
+    private LargeText take(Sink sink) {
+        LargeText text = new LargeText(new ArrayList<>(chunks), length);
+        discard(sink);
+        // Read after the copy, which may otherwise lack pieces unnoticed.
+        return isAbandoned ? null : text;
     }
 
     private boolean keep(byte[] bytes, int from, int to, Sink sink) {

@@ -23,6 +23,12 @@ public final class MessageLog {
         }
     }
 
+    static void received(String name, MessagePart part) {
+        if (LOG.isDebugEnabled()) {
+            LOG.debug("{}: received part of a message: {}", name, new String(part.text(), StandardCharsets.UTF_8));
+        }
+    }
+
     /** Whether messages that are sent are logged. */
     static boolean logsSent() {
         return LOG.isDebugEnabled();

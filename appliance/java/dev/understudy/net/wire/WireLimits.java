@@ -26,6 +26,8 @@ public record WireLimits(int messageBytes, MemoryBudget budget, int connections)
     public static final int INBOX_LIMIT_BYTES = 1 << 20;
     /** A message longer than this is put together and checked off the I/O loop. */
     public static final int LARGE_MESSAGE_BYTES = 1 << 20;
+    /** The least length of a {@link MessagePart}. */
+    public static final int PART_BYTES = 32 << 10;
     /** How many connections are accepted, when the limit on open files allows that many. */
     public static final int CONNECTION_LIMIT = 20_000;
     /** Open files that are left for everything but connections. */

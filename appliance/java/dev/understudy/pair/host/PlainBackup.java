@@ -1,8 +1,8 @@
 package dev.understudy.pair.host;
 
 import dev.understudy.data.engine.Changes;
-import dev.understudy.data.engine.DatabaseSnapshot;
-import dev.understudy.data.monitor.ChangeDigest;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
@@ -10,14 +10,14 @@ import dev.understudy.relay.host.SourceLink;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
-import dev.understudy.relay.replication.Follower;
 import dev.understudy.relay.replication.SourceTransaction;
 import dev.understudy.relay.replication.Staging;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SourceSettings;
-import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.serve.transact.ServedDatabase;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -34,9 +34,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("replication");
 
     private final DatabaseHost host;
-    private final Executor readers;
     private final String source;
-    private final CopyTerms.Backup terms;
     private final SortedSet<String> excludedTables;
     private final SourceLink link;
     private final PairedDatabases paired;
@@ -64,15 +62,13 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         this.leave = leave;
         this.paired = paired;
         this.following = settings.backup();
-        this.readers = readers;
         this.source = settings.source().target();
         this.excludedTables = settings.excludedTables();
-        this.terms = new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
+        CopyTerms terms = new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
         this.state = new SyncState.Connecting(source);
         AtomicLong requestIds = new AtomicLong();
         String name = host.served().name();
-        this.link = new SourceLink("backup", name, new Follower(name, terms, requestIds::incrementAndGet), network, this,
-                (made, plain) -> greet(name, made, plain));
+        this.link = new SourceLink(name, terms, requestIds::incrementAndGet, network, readers, this, (made, plain) -> greet(name, made, plain));
     }
 
     /** A copy of some tables only has records of its own, and so is not for Understudy's way of following. */
@@ -161,11 +157,6 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
     @Override
     public void act(Effect.OfContents effect, Connection connection) {
         switch (effect) {
-            case Effect.Install install -> {
-                // In the words that scripts look for; what clients here see is what differs.
-                LOG.info("{}: Monitor reply received. Resetting the database.", name());
-                host.served().model().withSnapshot(snapshot -> link.build(readers, () -> build(install, snapshot)), null);
-            }
             case Effect.Apply apply -> apply(apply, connection);
             case Effect.Began() -> {
                 LOG.info("{}: replicating {}", name(), source);
@@ -181,15 +172,40 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         }
     }
 
-    private void build(Effect.Install install, DatabaseSnapshot before) {
-        Staging staging = Staging.build(before, terms, install.contents(), new RandomUuids());
-        Changes changes = staging.changes();
+    @Override
+    public ServedDatabase served() {
+        return host.served();
+    }
+
+    @Override
+    public CompletableFuture<Void> drop() {
+        return CompletableFuture.failedFuture(new IllegalStateException(TOO_DIFFERENT));
+    }
+
+    @Override
+    public CompletableFuture<Void> recover() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> serveAnew(Database database, UuidAtom id) {
+        return replace(Staging.of(host.served().awaitMoment(Long.MAX_VALUE).snapshot(), database), id);
+    }
+
+    @Override
+    public CompletableFuture<Void> replace(Staging staging, UuidAtom id) {
+        // In the words that scripts look for; what clients here see is what differs.
+        LOG.info("{}: Monitor reply received. Resetting the database.", name());
         if (host.facts().isNewMirror()) {
-            keepOwn(changes);
+            keepOwn(staging.changes());
             host.facts().save();
         }
-        ChangeDigest digest = ChangeDigest.of(changes);
-        host.execution().executeLong(() -> replace(staging, digest));
+        return CompletableFuture.runAsync(() -> {
+            if (!closed) {
+                host.intake().replace(staging.database(), staging.changes(), staging.digest(), "contents of " + source);
+                broken = false;
+            }
+        }, host.execution()::executeLong);
     }
 
     /** Keeps what was written here and is not so at the source, before that takes its place. */
@@ -198,21 +214,6 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         if (isAnyLost) {
             LOG.info("{}: replacing local rows that differ from {}; the previous file is kept as {}", name(), source, host.keepCopy());
         }
-    }
-
-    /** Serves the contents of the source. On the writer. */
-    private void replace(Staging staging, ChangeDigest digest) {
-        if (closed) {
-            return;
-        }
-        try {
-            host.intake().replace(staging.database(), staging.changes(), digest, "contents of " + source);
-        } catch (RuntimeException | Error e) {
-            link.step(new Event.InstallFailed(String.valueOf(e.getMessage())));
-            return;
-        }
-        broken = false;
-        link.step(new Event.Installed());
     }
 
     private void apply(Effect.Apply change, Connection connection) {

@@ -2,10 +2,8 @@ package dev.understudy.relay.host;
 
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
-import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.engine.UuidSource;
-import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.monitor.History;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.Connection;
@@ -13,7 +11,6 @@ import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
-import dev.understudy.relay.replication.Follower;
 import dev.understudy.relay.replication.SourceTransaction;
 import dev.understudy.relay.replication.Staging;
 import dev.understudy.serve.configuration.SourceSettings;
@@ -26,13 +23,13 @@ import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a database that is a copy of another server's: has it followed, and puts what comes from there in the place of what is served. */
 final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
-    private static final CopyTerms TERMS = new CopyTerms.Relay();
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
     private final DatabaseOwner owner;
@@ -61,7 +58,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         this.forwarding = new ForwardedTransactions(requestIds::incrementAndGet, means.clockMs());
         this.locks = new ForwardedLocks(requestIds::incrementAndGet, forwarding, action -> model.execute(action, null));
         this.questions = new SourceQuestions(name, requestIds::incrementAndGet);
-        this.link = new SourceLink("relay", name, new Follower(name, TERMS, requestIds::incrementAndGet), network, this, SourceLink.NO_GREETING);
+        this.link = new SourceLink(name, new CopyTerms.Relay(), requestIds::incrementAndGet, network, means.readers(), this, SourceLink.NO_GREETING);
         serve(new Database(ServedDatabase.placeFor(name), new RandomUuids()), false, UuidAtom.ZERO);
     }
 
@@ -72,7 +69,8 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         served = next;
     }
 
-    ServedDatabase served() {
+    @Override
+    public ServedDatabase served() {
         return served;
     }
 
@@ -125,7 +123,6 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     @Override
     public void act(Effect.OfContents effect, Connection connection) {
         switch (effect) {
-            case Effect.Install install -> install(install);
             case Effect.Apply apply -> apply(apply, connection);
             case Effect.Began() -> {
                 refusal = null;
@@ -192,59 +189,66 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
         return given.equals(UuidAtom.ZERO) ? UuidAtom.of(ids.nextHigh(), ids.nextLow()) : given;
     }
 
-    private void install(Effect.Install install) {
-        Relay present = model;
-        if (present.schema() == install.schema()) {
-            present.withSnapshot(snapshot -> link.build(means.readers(), () -> build(install, snapshot)), null);
-        } else {
-            link.build(means.readers(), () -> build(install, null));
-        }
+    /** Runs an action on the writer, unless the relay has been closed. */
+    private CompletableFuture<Void> onWriter(Runnable action) {
+        return CompletableFuture.runAsync(() -> {
+            if (!closed) {
+                action.run();
+            }
+        }, task -> model.execute(task, null));
     }
 
-    /** @param before what is served, when it has the same schema, else null */
-    private void build(Effect.Install install, DatabaseSnapshot before) {
-        if (before == null) {
-            Staging staging = Staging.build(install.schema(), install.contents(), new RandomUuids());
-            model.execute(() -> begin(staging, install.id()), null);
-        } else {
-            Staging staging = Staging.build(before, TERMS, install.contents(), new RandomUuids());
-            Changes changes = staging.changes();
-            ChangeDigest digest = ChangeDigest.of(changes);
-            boolean persistent = changes.isEmpty() || changes.isPersistent();
-            model.execute(() -> replace(staging, install.id(), digest, persistent), null);
-        }
+    @Override
+    public CompletableFuture<Void> drop() {
+        LOG.warn("{}: {}; the database is unavailable until the download is complete", served.name(), TOO_DIFFERENT);
+        return onWriter(() -> {
+            succeed(new Database(ServedDatabase.placeFor(served.name()), new RandomUuids()), false, UuidAtom.ZERO);
+            owner.dismissClients(TOO_DIFFERENT);
+        });
     }
 
-    /** Serves contents of a schema that was not served before. On the writer. */
-    private void begin(Staging staging, UuidAtom id) {
-        if (closed) {
-            return;
-        }
-        LOG.debug("database {} schema changed.", staging.database().schema().name());
+    /** Only another download brings contents. */
+    @Override
+    public CompletableFuture<Void> recover() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> serveAnew(Database database, UuidAtom id) {
+        return onWriter(() -> {
+            if (database.schema() == served.schema()) {
+                owner.dismissClients(TOO_DIFFERENT);
+            } else {
+                LOG.debug("database {} schema changed.", served.name());
+            }
+            succeed(database, true, idOr(id));
+        });
+    }
+
+    private void succeed(Database database, boolean available, UuidAtom id) {
         ServedDatabase before = served;
         Execution last = model.execution();
         broken = false;
-        serve(staging.database(), true, idOr(id));
+        serve(database, available, id);
         last.succeedBy(model.execution());
         owner.replaced(before, served);
-        link.step(new Event.Installed());
     }
 
-    /** Serves other contents of the same schema. On the writer. */
-    private void replace(Staging staging, UuidAtom id, ChangeDigest digest, boolean persistent) {
-        if (closed) {
-            return;
-        }
-        ServedDatabase now = served;
-        if (broken) {
-            now.history().forget();
-            broken = false;
-        }
-        model.execution().replace(staging.database());
-        if (!staging.changes().isEmpty() || !id.equals(now.history().head().id())) {
-            now.replaced(idOr(id), staging.changes(), digest, persistent, id.equals(UuidAtom.ZERO), null);
-        }
-        link.step(new Event.Installed());
+    @Override
+    public CompletableFuture<Void> replace(Staging staging, UuidAtom id) {
+        Changes changes = staging.changes();
+        boolean persistent = changes.isEmpty() || changes.isPersistent();
+        return onWriter(() -> {
+            ServedDatabase now = served;
+            if (broken) {
+                now.history().forget();
+                broken = false;
+            }
+            model.execution().replace(staging.database());
+            if (!changes.isEmpty() || !id.equals(now.history().head().id())) {
+                now.replaced(idOr(id), changes, staging.digest(), persistent, id.equals(UuidAtom.ZERO), null);
+            }
+        });
     }
 
     /** Follows and serves nothing more, and withdraws what is not answered. */

@@ -1,5 +1,9 @@
 package dev.understudy.relay.host;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Use;
+import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.socket.RemoteList;
@@ -9,21 +13,25 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.MessagePart;
 import dev.understudy.net.wire.RemoteOptions;
+import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.relay.replication.TableUpdates;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -35,14 +43,15 @@ import org.slf4j.LoggerFactory;
  * concerns the contents is handed on. Any thread may call.
  */
 public final class SourceLink {
-    /** How much may wait to be applied before no more is taken from the source, in bytes. */
-    private static final int APPLY_QUEUE_LIMIT_BYTES = 4 << 20;
+    /** After a download that did not fit, the next one waits this many times as long as it took, so that the source is not kept busy in vain. */
+    private static final int REST_RATIO = 4;
+    private static final int REST_LIMIT_MS = 60_000;
     /** A change longer than this is not made on an I/O loop. */
     private static final int LONG_CHANGE_BYTES = 64 << 10;
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
     /** Who sees to the effects that are not about the connection. */
-    public interface Keeper {
+    public interface Keeper extends LocalContents {
         /**
          * Does what the follower wants; must not block.
          *
@@ -91,6 +100,10 @@ public final class SourceLink {
     private final String database;
     private final Follower follower;
     private final Network network;
+    private final CopyTerms terms;
+    private final Executor readers;
+    private final MemoryBudget budget;
+    private final Account account;
     private final Keeper keeper;
     private final Greeting greeting;
     private final String kind;
@@ -105,19 +118,31 @@ public final class SourceLink {
     private volatile SourceContact contact;
     private Handler handler;
     private Connection connection;
-    /** Why no messages are taken: what is being installed, and what is still to be applied. */
+    /** Why no messages are taken: what is being installed, what is still to be applied, and a download that did not fit. */
     private boolean installing;
     private boolean overfull;
+    private boolean resting;
     private boolean closed;
-    /** How much waits to be applied. */
-    private final AtomicLong waitingBytes = new AtomicLong();
+    /** How much waits to be loaded or applied. */
+    private long waitingBytes;
+    /** Null between downloads. */
+    private Download download;
+    private long downloadBeganMs;
+    private CompletableFuture<Void> downloadEnded = CompletableFuture.completedFuture(null);
 
-    /** @param kind what follows the source, for the log */
-    public SourceLink(String kind, String database, Follower follower, Network network, Keeper keeper, Greeting greeting) {
-        this.kind = kind;
+    /**
+     * @param requestIds ids for requests, each another
+     * @param readers where downloads are loaded
+     */
+    public SourceLink(String database, CopyTerms terms, LongSupplier requestIds, Network network, Executor readers, Keeper keeper, Greeting greeting) {
+        this.kind = terms instanceof CopyTerms.Relay ? "relay" : "backup";
+        this.terms = terms;
+        this.readers = readers;
+        this.budget = network.loops().limits().budget();
+        this.account = budget.open();
         this.greeting = greeting;
         this.database = database;
-        this.follower = follower;
+        this.follower = new Follower(database, terms, requestIds, () -> SourceLimits.updateBytes(budget));
         this.network = network;
         this.keeper = keeper;
     }
@@ -135,6 +160,7 @@ public final class SourceLink {
                         step(new Event.Disconnected());
                     }
                     connection = made;
+                    made.receiveRowsInParts(part -> onPart(made, part));
                     step(new Event.Connected(made.name()));
                     holdBack();
                 }
@@ -147,6 +173,14 @@ public final class SourceLink {
             synchronized (SourceLink.this) {
                 if (!retired && from == connection) {
                     step(new Event.Received(message));
+                }
+            }
+        }
+
+        private void onPart(Connection from, MessagePart part) {
+            synchronized (SourceLink.this) {
+                if (!retired && from == connection) {
+                    step(new Event.ReceivedPart(part));
                 }
             }
         }
@@ -245,6 +279,7 @@ public final class SourceLink {
         } finally {
             stepping = false;
         }
+        charge();
         setAlarm();
     }
 
@@ -269,6 +304,12 @@ public final class SourceLink {
                     contact.reconnect(why);
                 }
             }
+            case Effect.Load(DatabaseSchema schema, TableUpdates rows) -> load(schema, rows);
+            case Effect.Install install -> {
+                Download mine = load(install.schema(), install.contents());
+                mine.install(install.id()).whenComplete((_, failure) -> end(mine, failure));
+            }
+            case Effect.Abandon() -> endDownload();
             case Effect.OfContents ofContents -> keeper.act(ofContents, connection);
         }
     }
@@ -305,50 +346,82 @@ public final class SourceLink {
 
     /** Whether a change is too long to be made on an I/O loop. */
     public static boolean isLong(Effect.Apply change) {
-        return change.updates().sizeBytes() > LONG_CHANGE_BYTES;
+        return change.sizeBytes() > LONG_CHANGE_BYTES;
     }
 
     /** A change waits to be made here. While too much waits, no more is taken from the source. */
     public void beginApplying(Effect.Apply change) {
-        int bytes = change.updates().sizeBytes();
-        if (waitingBytes.addAndGet(bytes) > APPLY_QUEUE_LIMIT_BYTES) {
-            setOverfull(true);
-        }
+        addWaiting(change.sizeBytes());
     }
 
     /** A change was made here, or given up. */
     public void endApplying(Effect.Apply change) {
-        if (waitingBytes.addAndGet(-change.updates().sizeBytes()) <= APPLY_QUEUE_LIMIT_BYTES) {
-            setOverfull(false);
-        }
+        addWaiting(-change.sizeBytes());
     }
 
-    private synchronized void setOverfull(boolean now) {
-        if (overfull != now) {
-            overfull = now;
+    private synchronized void addWaiting(long deltaBytes) {
+        waitingBytes += deltaBytes;
+        charge();
+        if (overfull != waitingBytes > SourceLimits.queueBytes(budget)) {
+            overfull = !overfull;
             holdBack();
         }
     }
 
-    /** Builds contents of the source beside what is served. */
-    public void build(Executor readers, Runnable building) {
-        try {
-            readers.execute(() -> {
-                try {
-                    building.run();
-                } catch (RuntimeException | Error e) {
-                    step(new Event.InstallFailed(String.valueOf(e.getMessage())));
-                }
-            });
-        } catch (RejectedExecutionException closing) {
-            LOG.debug("{}: not loading the source's contents because the database is closing", database);
+    private void charge() {
+        account.set(Use.WORK, waitingBytes + follower.heldBytes());
+    }
+
+    /** Adds rows to the download, which begins with the first. */
+    private Download load(DatabaseSchema schema, TableUpdates rows) {
+        if (download == null) {
+            download = new Download(downloadEnded, schema, terms, keeper, budget, readers);
+            downloadBeganMs = network.clockMs().getAsLong();
         }
+        Download mine = download;
+        int bytes = rows.sizeBytes();
+        addWaiting(bytes);
+        mine.add(rows).whenComplete((_, failure) -> {
+            if (failure != null) {
+                end(mine, failure);
+            }
+            addWaiting(-bytes);
+        });
+        return mine;
+    }
+
+    /** Reports the outcome of a download, unless it was abandoned. */
+    private synchronized void end(Download ended, Throwable failure) {
+        if (ended != download) {
+            return;
+        }
+        endDownload();
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof Download.TooLargeException) {
+            rest(Math.min(REST_LIMIT_MS, REST_RATIO * (network.clockMs().getAsLong() - downloadBeganMs)));
+        }
+        step(cause == null ? new Event.Installed() : new Event.InstallFailed(String.valueOf(cause.getMessage())));
+    }
+
+    private void endDownload() {
+        if (download != null) {
+            downloadEnded = download.end();
+            download = null;
+        }
+    }
+
+    private void rest(long durationMs) {
+        resting = true;
+        schedule(durationMs, () -> {
+            resting = false;
+            holdBack();
+        });
     }
 
     private void holdBack() {
         if (connection == null) {
             return;
-        } else if (installing || overfull) {
+        } else if (installing || overfull || resting) {
             connection.pause();
         } else {
             connection.resume();
@@ -364,15 +437,17 @@ public final class SourceLink {
             alarm.cancel(false);
         }
         alarmMs = deadlineMs;
-        alarm = deadlineMs == Follower.NEVER ? null : schedule(Math.max(1, deadlineMs - network.clockMs().getAsLong()));
+        alarm = deadlineMs == Follower.NEVER ? null : schedule(Math.max(1, deadlineMs - network.clockMs().getAsLong()), () -> {
+            alarmMs = Follower.NEVER;
+            step(new Event.Tick());
+        });
     }
 
-    private Future<?> schedule(long delayMs) {
+    private Future<?> schedule(long delayMs, Runnable action) {
         try {
             return network.timer().schedule(() -> {
                 synchronized (this) {
-                    alarmMs = Follower.NEVER;
-                    step(new Event.Tick());
+                    action.run();
                 }
             }, delayMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
@@ -384,6 +459,7 @@ public final class SourceLink {
     public synchronized void close() {
         disconnect();
         closed = true;
+        account.close();
         setAlarm();
     }
 }

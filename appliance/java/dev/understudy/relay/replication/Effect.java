@@ -3,6 +3,7 @@ package dev.understudy.relay.replication;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
+import java.util.List;
 
 /** What a {@link Follower} wants done, in order. */
 public sealed interface Effect {
@@ -11,6 +12,9 @@ public sealed interface Effect {
 
     /** What is to be done with the contents, or for those who use them. */
     sealed interface OfContents extends Effect {}
+
+    /** A step of a download: any number of {@link Load}s, and then an {@link Install} or {@link Abandon}. */
+    sealed interface OfDownload extends Effect {}
 
     /** Send a message to the source. */
     record Send(byte[] text) implements OfConnection {}
@@ -21,15 +25,21 @@ public sealed interface Effect {
     /** Take messages again. */
     record Resume() implements OfConnection {}
 
+    /** Add rows to the contents that are being downloaded. When that fails, {@link Event.InstallFailed} ends the download. */
+    record Load(DatabaseSchema schema, TableUpdates rows) implements OfDownload {}
+
+    /** The download has broken off: forget its rows. */
+    record Abandon() implements OfDownload {}
+
     /**
      * Serve these contents in place of what is served, and say {@link Event.Installed}, or {@link Event.InstallFailed}. Changes that were to be applied
      * before come first.
      *
      * @param schema the object with which it was installed the last time when it is the same
-     * @param contents all rows
+     * @param contents all rows that no {@link Load} has brought
      * @param id the transaction up to which they go; zero when the source gives no ids
      */
-    record Install(DatabaseSchema schema, TableUpdates contents, UuidAtom id) implements OfContents {}
+    record Install(DatabaseSchema schema, TableUpdates contents, UuidAtom id) implements OfDownload {}
 
     /**
      * Make a change, after those before it. When that fails, nothing more is to be applied until the next {@link Install}, and {@link Event.ApplyFailed}
@@ -37,7 +47,15 @@ public sealed interface Effect {
      *
      * @param id the transaction up to which it goes; zero when the source gives no ids
      */
-    record Apply(TableUpdates updates, UuidAtom id) implements OfContents {}
+    record Apply(List<TableUpdates> updates, UuidAtom id) implements OfContents {
+        public long sizeBytes() {
+            long bytes = 0;
+            for (TableUpdates part : updates) {
+                bytes += part.sizeBytes();
+            }
+            return bytes;
+        }
+    }
 
     /** From now on the source is followed: it may be sent transactions. */
     record Began() implements OfContents {}

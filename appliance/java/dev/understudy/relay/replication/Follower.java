@@ -5,9 +5,11 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.monitor.MonitorMethod;
 import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.MessagePart;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,6 +76,9 @@ public final class Follower {
     private UuidAtom nextId = UuidAtom.ZERO;
     /** What is being installed, or null. */
     private Effect.Install installing;
+    /** Whether a part of the contents has come, but not their end. */
+    private boolean isLoading;
+    private final LongUpdate update;
 
     private final ConnectionGrace grace = new ConnectionGrace();
 
@@ -81,8 +86,10 @@ public final class Follower {
      * @param database the name of the database
      * @param terms what the copy is to be
      * @param requestIds ids for requests, each another
+     * @param updateLimitBytes the longest update that is applied as a transaction. A longer one is skipped, and the contents are downloaded instead
      */
-    public Follower(String database, CopyTerms terms, LongSupplier requestIds) {
+    public Follower(String database, CopyTerms terms, LongSupplier requestIds, LongSupplier updateLimitBytes) {
+        this.update = new LongUpdate(updateLimitBytes);
         this.database = database;
         this.terms = terms;
         this.monitorId = SourceRequests.monitorId(database);
@@ -117,6 +124,11 @@ public final class Follower {
         return phase == Phase.FOLLOWING ? NEVER : grace.deadlineMs();
     }
 
+    /** The memory of the parts of an update that has not ended. */
+    public long heldBytes() {
+        return update.heldBytes();
+    }
+
     private void handle(Event event) {
         switch (event) {
             case Event.Connected(String name) -> connected(name);
@@ -126,6 +138,7 @@ public final class Follower {
                     received(message);
                 }
             }
+            case Event.ReceivedPart(MessagePart part) -> received(part);
             case Event.Installed() -> installed();
             case Event.InstallFailed(String why) -> installFailed(why);
             case Event.ApplyFailed(String why) -> applyFailed(why);
@@ -174,6 +187,11 @@ public final class Follower {
         } else if (next == Phase.APART && phase != Phase.APART) {
             hasBegun = false;
             heldBack.clear();
+            update.clear();
+            if (isLoading) {
+                isLoading = false;
+                effects.add(new Effect.Abandon());
+            }
             effects.add(new Effect.Ended());
         }
         phase = next;
@@ -204,6 +222,26 @@ public final class Follower {
             }
             case NOTIFICATION -> notified(message);
             case REQUEST -> LOG.debug("{}: received unexpected request message", source);
+        }
+        if (isLoading || update.hasBegun()) {
+            throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "rows in a message that is neither the monitor's reply nor its update");
+        }
+    }
+
+    /** The id and the method of the message may be unknown until it ends, so the phase decides what its rows are. */
+    private void received(MessagePart part) {
+        JsonReader value = part.value();
+        if (!part.isReply()) {
+            byte[] monitor = firstParam(value);
+            if (Arrays.equals(monitor, monitorId) && phase == Phase.FOLLOWING) {
+                updated(value, false);
+            } else if (Arrays.equals(monitor, SourceRequests.serverMonitorId()) && value.nextElement()) {
+                check.update(value);
+            }
+        } else if (phase == Phase.SERVER_REQUESTED) {
+            check.update(value);
+        } else if (phase == Phase.CONTENTS_REQUESTED) {
+            contents(value, false);
         }
     }
 
@@ -250,7 +288,7 @@ public final class Follower {
                 if (refused) {
                     contentsRefused(message);
                 } else {
-                    contents(message);
+                    contents(message.result(), true);
                 }
             }
             case FOLLOWING -> {
@@ -334,8 +372,7 @@ public final class Follower {
         }
     }
 
-    private void contents(JsonRpcMessage message) {
-        JsonReader result = message.result();
+    private void contents(JsonReader result, boolean isLast) {
         boolean found = false;
         UuidAtom id = UuidAtom.ZERO;
         if (method == MonitorMethod.MONITOR_COND_SINCE) {
@@ -346,10 +383,17 @@ public final class Follower {
             id = SourceMessages.readId(result);
             result.nextElement();
         }
-        TableUpdates updates = SourceMessages.updates(method, result, message);
+        TableUpdates updates = SourceMessages.updates(method, result);
         if (found && nextSchema == schema && !nextId.equals(UuidAtom.ZERO)) {
-            apply(updates, id);
-            follow();
+            if (apply(updates, id, isLast)) {
+                follow();
+            }
+            return;
+        }
+        lastId = UuidAtom.ZERO; // The old copy may be dropped to make room, even if the download then fails.
+        isLoading = !isLast;
+        if (isLoading) {
+            effects.add(new Effect.Load(nextSchema, updates));
         } else {
             enter(Phase.INSTALLING);
             installing = new Effect.Install(nextSchema, updates, id);
@@ -373,9 +417,22 @@ public final class Follower {
         }
     }
 
-    private void apply(TableUpdates updates, UuidAtom id) {
+    /** Takes an update or a part of one. Returns whether the copy is then at that id. */
+    private boolean apply(TableUpdates updates, UuidAtom id, boolean isLast) {
+        if (!isLast) {
+            update.add(updates);
+            return false;
+        }
+        List<TableUpdates> parts = update.finish(updates);
+        if (parts == null) {
+            LOG.info("{}: an update of {} is too large to be applied in this server's memory; downloading the whole database instead", source, database);
+            lastId = UuidAtom.ZERO;
+            askForSchema();
+            return false;
+        }
         lastId = id;
-        effects.add(new Effect.Apply(updates, id));
+        effects.add(new Effect.Apply(parts, id));
+        return true;
     }
 
     private void installed() {
@@ -393,7 +450,7 @@ public final class Follower {
         LOG.warn("{}: cannot load database {} from this source: {}; retrying; if this repeats, check this server's memory and disk, and the source's log",
                 source, database, why);
         effects.add(new Effect.Resume());
-        if (phase == Phase.INSTALLING) {
+        if (phase == Phase.INSTALLING || isLoading) {
             giveUp("cannot load the source's contents: " + why);
         }
     }
@@ -407,17 +464,16 @@ public final class Follower {
 
     private void notified(JsonRpcMessage message) {
         JsonReader params = message.params();
-        params.beginArray();
-        if (!params.nextElement()) {
+        byte[] monitor = firstParam(params);
+        if (monitor == null) {
             return;
         }
-        byte[] monitor = JsonText.canonical(params);
         boolean ours = Arrays.equals(monitor, monitorId);
         boolean servers = Arrays.equals(monitor, SourceRequests.serverMonitorId());
         switch (message.method()) {
             case "update", "update2", "update3" -> {
                 if (ours && phase == Phase.FOLLOWING && message.method().equals(SourceMessages.updateMethod(method))) {
-                    updated(params, message);
+                    updated(params, true);
                 } else if (servers && phase != Phase.SERVER_REQUESTED && params.nextElement()) {
                     checkSource(params);
                 }
@@ -435,13 +491,19 @@ public final class Follower {
         }
     }
 
-    private void updated(JsonReader params, JsonRpcMessage message) {
+    /** The canonical text of the first parameter, or null. */
+    private static byte[] firstParam(JsonReader params) {
+        params.beginArray();
+        return params.nextElement() ? JsonText.canonical(params) : null;
+    }
+
+    private void updated(JsonReader params, boolean isLast) {
         UuidAtom id = UuidAtom.ZERO;
         if (method == MonitorMethod.MONITOR_COND_SINCE) {
             params.nextElement();
             id = SourceMessages.readId(params);
         }
         params.nextElement();
-        apply(SourceMessages.updates(method, params, message), id);
+        apply(SourceMessages.updates(method, params), id, isLast);
     }
 }

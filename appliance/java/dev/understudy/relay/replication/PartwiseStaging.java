@@ -2,7 +2,11 @@ package dev.understudy.relay.replication;
 
 import dev.understudy.data.engine.BulkLoad;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Footprint;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Row;
+import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.engine.Transaction;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -15,12 +19,19 @@ public final class PartwiseStaging {
     private final Database database;
     private final UuidSource uuids;
     private final BulkLoad load;
+    private final Footprint footprint = new Footprint();
+    private long footprintBytes;
 
     /** @param uuids where versions of rows come from, now and for later transactions of the database */
     public PartwiseStaging(DatabaseSchema schema, UuidSource uuids) {
+        this(schema, uuids, Predecessor.NONE);
+    }
+
+    /** The same for contents that will replace others. */
+    public PartwiseStaging(DatabaseSchema schema, UuidSource uuids, Predecessor predecessor) {
         this.database = new Database(schema, uuids);
         this.uuids = uuids;
-        this.load = new BulkLoad(database);
+        this.load = new BulkLoad(database, predecessor);
     }
 
     /**
@@ -31,7 +42,7 @@ public final class PartwiseStaging {
      * @throws dev.understudy.data.json.JsonException when the text is not of the form
      */
     public void add(TableUpdates part) {
-        new UpdateReader(part, database.schema(), database.interner(), new Loader(load)).read();
+        new UpdateReader(part, database.schema(), database.interner(), new Loader()).read();
     }
 
     /** How many rows there are until now. */
@@ -39,9 +50,25 @@ public final class PartwiseStaging {
         return database.schema().tables().stream().mapToLong(database::rowCount).sum();
     }
 
-    /** Adds a row that is right for its table. */
-    void add(TableSchema table, Row row) {
-        load.add(table, row.uuid(), row.copyColumns());
+    /** The memory that these rows take, with what they share with older contents. */
+    public long footprintBytes() {
+        return footprintBytes;
+    }
+
+    /** Adds the served rows of the tables that are not copied. If there are any, the schema must be the same. */
+    public void keep(DatabaseSnapshot served, CopyTerms terms) {
+        for (TableSnapshot table : served.tables()) {
+            if (!terms.wants(table.schema().name())) {
+                table.forEach(row -> add(table.schema(), row.uuid(), row.copyColumns()));
+            }
+        }
+    }
+
+    private void add(TableSchema table, UuidAtom uuid, Datum[] columns) {
+        if (!load.add(table, uuid, columns)) {
+            throw new InconsistentException("row " + uuid + " of table " + table.name() + " was sent twice by the source");
+        }
+        footprintBytes += footprint.measure(table, database.row(table, uuid));
     }
 
     /**
@@ -64,7 +91,7 @@ public final class PartwiseStaging {
         return corrected;
     }
 
-    private record Loader(BulkLoad load) implements UpdateReader.Target {
+    private final class Loader implements UpdateReader.Target {
         @Override
         public Row row(TableSchema table, UuidAtom uuid) {
             return null;
@@ -72,9 +99,7 @@ public final class PartwiseStaging {
 
         @Override
         public void insert(TableSchema table, UuidAtom uuid, Datum[] columns) {
-            if (!load.add(table, uuid, columns)) {
-                throw new InconsistentException("row " + uuid + " of table " + table.name() + " was sent twice by the source");
-            }
+            add(table, uuid, columns);
         }
 
         @Override

@@ -60,8 +60,8 @@ final class SourceMessages {
     }
 
     /** What a monitor tells, which is the value before which the reader stands. It is not read yet. */
-    static TableUpdates updates(MonitorMethod method, JsonReader reader, JsonRpcMessage message) {
+    static TableUpdates updates(MonitorMethod method, JsonReader reader) {
         reader.peek();
-        return new TableUpdates(method != MonitorMethod.MONITOR, message.text(), reader.position());
+        return new TableUpdates(method != MonitorMethod.MONITOR, reader.text(), reader.position());
     }
 }

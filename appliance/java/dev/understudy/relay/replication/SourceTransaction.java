@@ -7,6 +7,7 @@ import dev.understudy.data.engine.Transaction;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
+import java.util.List;
 
 /** Makes a change here that a source made there, as one transaction. */
 public final class SourceTransaction {
@@ -19,10 +20,10 @@ public final class SourceTransaction {
      * @throws dev.understudy.data.schema.OvsdbException when it does not fit the schema, or the database after it would not
      * @throws dev.understudy.data.json.JsonException when the text is not of the form
      */
-    public static Changes apply(Database database, TableUpdates updates) {
+    public static Changes apply(Database database, List<TableUpdates> updates) {
         Transaction transaction = new Transaction(database);
         try {
-            new UpdateReader(updates, database.schema(), database.interner(), new UpdateReader.Target() {
+            UpdateReader.Target target = new UpdateReader.Target() {
                 @Override
                 public Row row(TableSchema table, UuidAtom uuid) {
                     return database.row(table, uuid);
@@ -42,7 +43,8 @@ public final class SourceTransaction {
                 public void delete(TableSchema table, UuidAtom uuid) {
                     transaction.delete(table, uuid);
                 }
-            }).read();
+            };
+            updates.forEach(part -> new UpdateReader(part, database.schema(), database.interner(), target).read());
         } catch (RuntimeException | Error e) {
             transaction.abort();
             throw e;

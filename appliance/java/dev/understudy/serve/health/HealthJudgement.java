@@ -444,7 +444,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         boolean relay(HealthFacts.Relay relay) {
             Remedy remedy = Remedy.of("the relay keeps retrying").then(connectionTest(relay.source()));
             String source = relay.source() + (relay.refusal() == null ? "" : " (" + relay.refusal() + ")");
-            if (!relay.isAvailable()) {
+            if (relay.refusal() != null && relay.refusal().endsWith(MemoryBudget.LARGER_HEAP)) {
+                add(FindingCode.RELAY_DISCONNECTED, relay.isAvailable() ? Health.DEGRADED : Health.BROKEN,
+                        "this relay cannot follow " + relay.source() + ": " + relay.refusal(),
+                        Remedy.of("restart the relay with at least its source's heap, or delete rows at the source"));
+            } else if (!relay.isAvailable()) {
                 add(FindingCode.RELAY_DISCONNECTED, Health.BROKEN, "this relay has not received the database yet from " + source, remedy);
             } else if (!relay.isConnected()) {
                 add(FindingCode.RELAY_DISCONNECTED, Health.DEGRADED, "not connected to " + source + ": clients may read stale data, and cannot write",

@@ -2,6 +2,9 @@ package dev.understudy.relay.host;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.understudy.net.wire.IoLoops;
+import dev.understudy.net.wire.WireLimits;
+import dev.understudy.relay.replication.CopyTerms;
 import org.junit.jupiter.api.Test;
 
 /** What a link says of its source. */
@@ -9,6 +12,9 @@ class SourceLinkTest {
     /** A server with a new disk would take writes beside its partner, which has everything. */
     @Test
     void aSourceThatWasNotTriedYetIsNotMissing() {
-        assertFalse(new SourceLink("backup", "D", null, null, null, SourceLink.NO_GREETING).isDeserted());
+        try (IoLoops loops = new IoLoops(1, WireLimits.defaults())) {
+            SourceLink.Network network = new SourceLink.Network(loops, null, null, null, null, null);
+            assertFalse(new SourceLink("D", new CopyTerms.Relay(), null, network, null, null, SourceLink.NO_GREETING).isDeserted());
+        }
     }
 }

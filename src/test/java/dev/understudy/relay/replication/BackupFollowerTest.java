@@ -23,7 +23,7 @@ class BackupFollowerTest {
     private static final DatabaseSchema OURS = SchemaReader.read(SCHEMA.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
 
     private final AtomicLong ids = new AtomicLong();
-    private final Follower follower = new Follower("D", new CopyTerms.Backup("me", OURS, Set.of("U")), ids::incrementAndGet);
+    private final Follower follower = new Follower("D", new CopyTerms.Backup("me", OURS, Set.of("U")), ids::incrementAndGet, () -> Long.MAX_VALUE);
     private final List<String> sent = new ArrayList<>();
     private final List<Effect> done = new ArrayList<>();
 

@@ -4,19 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.understudy.base.vlog.Vlog;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.RowChange;
 import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.MessagePart;
 import dev.understudy.support.Json;
 import dev.understudy.support.Seed;
 import java.nio.charset.StandardCharsets;
@@ -47,9 +51,11 @@ class FollowerRandomTest {
     private final class Story {
         private final SourceModel source = new SourceModel(random);
         private final AtomicLong ids = new AtomicLong();
-        private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet);
+        private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet, () -> 20 * random.nextInt(50));
         private final ArrayDeque<Runnable> work = new ArrayDeque<>();
         private Database database;
+        /** Null between downloads. */
+        private PartwiseStaging download;
         private String lastId;
         private boolean broken;
         private boolean connected;
@@ -66,7 +72,12 @@ class FollowerRandomTest {
                     case Effect.Pause() -> paused = true;
                     case Effect.Resume() -> paused = false;
                     case Effect.Reconnect(String why) -> work.add(this::disconnect);
-                    case Effect.Install install -> work.add(() -> install(install));
+                    case Effect.Load(DatabaseSchema schema, TableUpdates rows) -> load(schema, rows);
+                    case Effect.Abandon() -> download = null;
+                    case Effect.Install install -> {
+                        PartwiseStaging mine = load(install.schema(), install.contents());
+                        work.add(() -> install(mine, install));
+                    }
                     case Effect.Apply apply -> work.add(() -> apply(apply));
                     case Effect.Began() -> following = true;
                     case Effect.Ended() -> following = false;
@@ -97,23 +108,52 @@ class FollowerRandomTest {
             if (!connected || paused || source.queue.isEmpty()) {
                 return false;
             }
-            step(new Event.Received(JsonRpcMessage.parse(source.queue.poll().toString().getBytes(StandardCharsets.UTF_8))));
+            JsonNode message = source.queue.poll().deepCopy();
+            if (rows(message) instanceof ObjectNode rows && rows.size() > 1 && random.nextBoolean()) {
+                String first = rows.fieldNames().next();
+                JsonNode part = message.deepCopy();
+                ((ObjectNode) rows(part)).retain(first);
+                rows.remove(first);
+                source.queue.addFirst((ObjectNode) message);
+                step(new Event.ReceivedPart(new MessagePart(part.toString().getBytes(StandardCharsets.UTF_8))));
+            } else {
+                step(new Event.Received(JsonRpcMessage.parse(message.toString().getBytes(StandardCharsets.UTF_8))));
+            }
             return true;
         }
 
-        private void install(Effect.Install install) {
-            if (mayFail && random.nextInt(20) == 0) {
-                step(new Event.InstallFailed("for a test"));
+        private static JsonNode rows(JsonNode message) {
+            JsonNode value = message.has("params") ? message.get("params") : message.path("result");
+            return (value.isArray() ? value.path(value.size() - 1) : value).path("T");
+        }
+
+        /** A download may drop the old copy, whether or not it then succeeds. */
+        private PartwiseStaging load(DatabaseSchema schema, TableUpdates rows) {
+            download = download != null ? download : new PartwiseStaging(schema, random::nextLong, Predecessor.NONE);
+            PartwiseStaging mine = download;
+            work.add(() -> {
+                if (mine == download && mayFail && random.nextInt(20) == 0) {
+                    download = null;
+                    database = random.nextBoolean() ? null : database;
+                    step(new Event.InstallFailed("for a test"));
+                } else {
+                    mine.add(rows);
+                }
+            });
+            return mine;
+        }
+
+        private void install(PartwiseStaging mine, Effect.Install install) {
+            if (mine != download) {
                 return;
             }
+            download = null;
+            Database loaded = mine.finish();
             if (database != null && database.schema() == install.schema()) {
                 DatabaseSnapshot before = database.snapshot();
-                Staging staging = Staging.build(before, new CopyTerms.Relay(), install.contents(), random::nextLong);
-                checkIdentity(before, staging.database(), staging.changes());
-                database = staging.database();
-            } else {
-                database = Staging.build(install.schema(), install.contents(), random::nextLong).database();
+                checkIdentity(before, loaded, Staging.of(before, loaded).changes());
             }
+            database = loaded;
             broken = false;
             has(install.id());
             step(new Event.Installed());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.net.wire.MessagePart;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,10 @@ class FollowerTest {
     private static final String ID2 = "00000000-0000-0000-0000-000000000002";
     private static final String ZERO = "00000000-0000-0000-0000-000000000000";
     private static final String ROW = "8e676005-1ee7-4cc7-b359-ccf8f48b05e5";
+    private static final int UPDATE_LIMIT_BYTES = 200;
 
     private final AtomicLong ids = new AtomicLong();
-    private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet);
+    private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet, () -> UPDATE_LIMIT_BYTES);
     private final List<String> sent = new ArrayList<>();
     private final List<Effect> done = new ArrayList<>();
     private long nowMs = 1_000_000;
@@ -49,6 +51,11 @@ class FollowerTest {
 
     private void receive(String message) {
         step(new Event.Received(JsonRpcMessage.parse(message.replace('\'', '"').replace('`', '\'').getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** @param head the message up to its rows */
+    private void receivePart(String head) {
+        step(new Event.ReceivedPart(new MessagePart((head + "{'T':{'" + ROW + "':{'insert':{}}}}").replace('\'', '"').getBytes(StandardCharsets.UTF_8))));
     }
 
     private void reply(String result) {
@@ -102,6 +109,33 @@ class FollowerTest {
         assertEquals(List.of(new Effect.Resume(), new Effect.Began(), new Effect.ConnectedChanged(true)), done);
         receive("{'id':null,'method':'update3','params':[['monid','D'],'" + ID2 + "',{'T':{'" + ROW + "':{'modify':{'n':2}}}}]}");
         assertEquals(UuidAtom.parse(ID2), only(Effect.Apply.class).id());
+    }
+
+    @Test
+    void anUpdateThatIsTooLongBecomesADownloadWhichRepliesWaitFor() {
+        follow(ID1);
+        for (int i = 0; i < 4; i++) {
+            receivePart("{'params':[['monid','D'],'" + ID2 + "',");
+            assertEquals(List.of(), done);
+        }
+        assertEquals(0, follower.heldBytes());
+        receive("{'params':[['monid','D'],'" + ID2 + "',{}],'method':'update3','id':null}");
+        receive("{'id':1000,'result':[{'count':1}],'error':null}");
+        assertEquals(List.of(), done);
+        reply(SCHEMA);
+        assertTrue(sent.getFirst().contains("monitor_cancel") && sent.getLast().contains(ZERO), sent::toString);
+        reply("[false,'" + ID2 + "',{}]");
+        step(new Event.Installed());
+        assertTrue(done.stream().anyMatch(effect -> effect instanceof Effect.Answered answer && answer.id() == 1000), done::toString);
+    }
+
+    @Test
+    void rowsOfAnotherReplyAreNeverInstalled() {
+        introduce();
+        receivePart("{'error':null,'result':[false,'" + ID1 + "',");
+        only(Effect.Load.class);
+        receive("{'error':null,'result':[false,'" + ID1 + "',{}],'id':1000}");
+        assertTrue(done.contains(new Effect.Abandon()) && done.getLast() instanceof Effect.Reconnect, done::toString);
     }
 
     @Test
@@ -279,7 +313,7 @@ class FollowerTest {
     }
 
     @Test
-    void unusableContentsEndTheConnectionAndChangeNothing() {
+    void unusableContentsEndTheConnectionAndAreDownloadedAgain() {
         follow(ID1);
         step(new Event.Disconnected());
         step(new Event.Connected("tcp:there"));
@@ -290,7 +324,7 @@ class FollowerTest {
         assertEquals("cannot load the source's contents: set contains duplicate", reason());
         step(new Event.Connected("tcp:there"));
         introduce();
-        assertTrue(sent.getLast().contains("'" + ID1 + "'"), sent::toString);
+        assertTrue(sent.getLast().contains("'" + ZERO + "'"), sent::toString);
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.RowChange;
 import dev.understudy.data.engine.UuidSource;
@@ -47,6 +48,16 @@ class StagingTest {
         return new TableUpdates(true, bytes(text), 0);
     }
 
+    private Database load(TableUpdates contents) {
+        PartwiseStaging staging = new PartwiseStaging(schema, uuids, Predecessor.NONE);
+        staging.add(contents);
+        return staging.finish();
+    }
+
+    private static Changes apply(Database database, TableUpdates update) {
+        return SourceTransaction.apply(database, List.of(update));
+    }
+
     private Row row(Database database, String uuid) {
         return database.row(table, UuidAtom.parse(uuid));
     }
@@ -57,9 +68,9 @@ class StagingTest {
 
     @Test
     void onlyWhatDiffersChangesWhenContentsAreReplaced() {
-        Database before = Staging.build(schema, differences(CONTENTS), uuids).database();
-        Staging staging = Staging.build(before.snapshot(), new CopyTerms.Relay(),
-                differences("{'T':{'" + C + "':{'initial':{'n':3}},'" + A + "':{'initial':{'s':['set',['y','x']],'n':7}}}}"), uuids);
+        Database before = load(differences(CONTENTS));
+        Staging staging = Staging.of(before.snapshot(),
+                load(differences("{'T':{'" + C + "':{'initial':{'n':3}},'" + A + "':{'initial':{'s':['set',['y','x']],'n':7}}}}")));
         List<RowChange> changes = staging.changes().tables().getFirst().rows();
         assertEquals(3, changes.size());
         Row a = row(staging.database(), A);
@@ -68,22 +79,22 @@ class StagingTest {
         assertNotSame(row(before, A), a);
         assertNull(row(staging.database(), B));
 
-        Staging same = Staging.build(before.snapshot(), new CopyTerms.Relay(), differences(CONTENTS), uuids);
+        Staging same = Staging.of(before.snapshot(), load(differences(CONTENTS)));
         assertSame(Changes.NONE, same.changes());
         assertSame(row(before, A), row(same.database(), A));
         assertEquals(before.atomCount(), same.database().atomCount());
-        SourceTransaction.apply(same.database(), differences("{'T':{'" + A + "':{'modify':{'n':2}},'" + B + "':{'modify':{'n':1}}}}"));
+        apply(same.database(), differences("{'T':{'" + A + "':{'modify':{'n':2}},'" + B + "':{'modify':{'n':1}}}}"));
         assertEquals("1", text(before, A, "n"));
     }
 
     @Test
     void differencesAreApplied() {
-        Database database = Staging.build(schema, differences(CONTENTS), uuids).database();
-        Changes changes = SourceTransaction.apply(database, differences("{'T':{'" + A + "':{'modify':{'s':['set',['y','z']],'m':['map',[['k',1]]],'o':'v'}},'"
+        Database database = load(differences(CONTENTS));
+        Changes changes = apply(database, differences("{'T':{'" + A + "':{'modify':{'s':['set',['y','z']],'m':['map',[['k',1]]],'o':'v'}},'"
                 + B + "':{'delete':null},'" + C + "':{'insert':{'w':['uuid','" + A + "']}}}}"));
         assertEquals(3, changes.rowCount());
         assertEquals("[x, z]", text(database, A, "s"));
-        SourceTransaction.apply(database, differences("{'T':{'" + A + "':{'modify':{'s':'z','m':['map',[['k',2],['l',3]]],'o':['set',[]]}}}}"));
+        apply(database, differences("{'T':{'" + A + "':{'modify':{'s':'z','m':['map',[['k',2],['l',3]]],'o':['set',[]]}}}}"));
         assertEquals("x", text(database, A, "s"));
         assertEquals("{k=2, l=3}", text(database, A, "m"));
         assertEquals("[]", text(database, A, "o"));
@@ -92,18 +103,18 @@ class StagingTest {
     @Test
     void oldAndNewContentsAreApplied() {
         TableUpdates contents = new TableUpdates(false, bytes("{'T':{'" + A + "':{'new':{'n':1,'s':'x'}}}}"), 0);
-        Database database = Staging.build(schema, contents, uuids).database();
-        SourceTransaction.apply(database, new TableUpdates(false, bytes("{'T':{'" + A + "':{'old':{'n':1},'new':{'n':2,'s':'x'}},'" + B
+        Database database = load(contents);
+        apply(database, new TableUpdates(false, bytes("{'T':{'" + A + "':{'old':{'n':1},'new':{'n':2,'s':'x'}},'" + B
                 + "':{'new':{'n':1}}}}"), 0));
         assertEquals("2", text(database, A, "n"));
-        SourceTransaction.apply(database, new TableUpdates(false, bytes("{'T':{'" + B + "':{'old':{'n':1}}}}"), 0));
+        apply(database, new TableUpdates(false, bytes("{'T':{'" + B + "':{'old':{'n':1}}}}"), 0));
         assertNull(row(database, B));
     }
 
     @Test
     void danglingWeakReferencesOfASourceAreLeftOut() {
         String contents = "{'T':{'" + A + "':{'initial':{'n':1,'w':['set',[['uuid','" + B + "'],['uuid','" + A + "']]]}}}}";
-        assertEquals(A, text(Staging.build(schema, differences(contents), uuids).database(), A, "w"));
+        assertEquals(A, text(load(differences(contents)), A, "w"));
     }
 
     @ParameterizedTest
@@ -111,10 +122,10 @@ class StagingTest {
         "{'T':{'" + A + "':{'insert':{'n':5}}}}", "{'T':{'" + C + "':{'modify':{'n':5}}}}", "{'T':{'" + C + "':{'delete':null}}}",
         "{'T':{'" + B + "':{'delete':null},'" + C + "':{'delete':null}}}"})
     void whatDoesNotFitIsInconsistentAndChangesNothing(String update) {
-        Database database = Staging.build(schema, differences(CONTENTS), uuids).database();
+        Database database = load(differences(CONTENTS));
         Row a = row(database, A);
         Row b = row(database, B);
-        assertThrows(InconsistentException.class, () -> SourceTransaction.apply(database, differences(update)));
+        assertThrows(InconsistentException.class, () -> apply(database, differences(update)));
         assertSame(a, row(database, A));
         assertSame(b, row(database, B));
         assertEquals(2, database.rowCount(table));
@@ -127,9 +138,9 @@ class StagingTest {
         "{'T':{'" + C + "':{'insert':{'n':'one'}}}}", "{'T':{'" + B + "':{'delete':null},'" + C + "':{'insert':{'n':1}}}}",
         "{'T':{'" + A + "':{'modify':{'s':['set',['p','q']]}}}}"})
     void whatIsWrongIsRefusedAndChangesNothing(String update) {
-        Database database = Staging.build(schema, differences(CONTENTS), uuids).database();
+        Database database = load(differences(CONTENTS));
         Row a = row(database, A);
-        assertThrows(OvsdbException.class, () -> SourceTransaction.apply(database, differences(update)));
+        assertThrows(OvsdbException.class, () -> apply(database, differences(update)));
         assertSame(a, row(database, A));
         assertEquals(2, database.rowCount(table));
     }
@@ -137,12 +148,12 @@ class StagingTest {
     @ParameterizedTest
     @ValueSource(strings = {"[]", "{'T':[]}", "{'T':{'" + A + "':[]}}", "{'T':{'" + A + "':7}}", "null", ""})
     void whatIsOfAnotherFormIsRefused(String contents) {
-        assertThrows(JsonException.class, () -> Staging.build(schema, differences(contents), uuids));
+        assertThrows(JsonException.class, () -> load(differences(contents)));
     }
 
     @Test
     void contentsThatNameARowTwiceAreRefused() {
         TableUpdates contents = differences("{'T':{'" + A + "':{'initial':{}},'" + A + "':{'initial':{}}}}");
-        assertThrows(InconsistentException.class, () -> Staging.build(schema, contents, uuids));
+        assertThrows(InconsistentException.class, () -> load(contents));
     }
 }

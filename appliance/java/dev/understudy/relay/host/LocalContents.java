@@ -1,0 +1,28 @@
+package dev.understudy.relay.host;
+
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.value.UuidAtom;
+import dev.understudy.relay.replication.Staging;
+import dev.understudy.serve.transact.ServedDatabase;
+import java.util.concurrent.CompletableFuture;
+
+/** The copy that a {@link Download} replaces. The methods are called one at a time, off the writer, and each future completes when its change is made. */
+public interface LocalContents {
+    /** Why clients are disconnected when a download cannot be published as a difference. */
+    String TOO_DIFFERENT = "the source's contents differ too much from this copy to hold both in memory";
+
+    /** What serves the copy at present. Thread-safe. */
+    ServedDatabase served();
+
+    /** Stops serving the contents, and lets go of them. {@link #serveAnew} or {@link #recover} follows. */
+    CompletableFuture<Void> drop();
+
+    /** The download for which the contents were dropped has failed. */
+    CompletableFuture<Void> recover();
+
+    /** Serves other contents, of any schema. Monitors cannot continue. */
+    CompletableFuture<Void> serveAnew(Database database, UuidAtom id);
+
+    /** Serves other contents of the same schema, which monitors see as one transaction. */
+    CompletableFuture<Void> replace(Staging staging, UuidAtom id);
+}

@@ -52,6 +52,7 @@ Test with random faults (SEED=$(SEED)):
 
 Benchmark (most take ROWS=, SERVERS= and ROUNDS=):
   bench             one server, compared with Open vSwitch
+  bench-width       the CPU time of every request, command and page at two sizes, compared with Open vSwitch
   bench-cluster     three-member clusters, compared with Open vSwitch
   bench-fleet       a southbound database with up to 5,000 simulated hypervisors
   bench-failover *  pairs during faults (SEED=)
@@ -143,6 +144,10 @@ target/pacemaker3:
 bench: build target/newest-peer
 	@src/test/bin/install-packages
 	@exec src/test/bin/bench --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server --rows=$(ROWS) --servers=$(SERVERS) --rounds=$(ROUNDS) $(BENCH)
+
+bench-width: build target/newest-peer
+	@src/test/bin/install-packages
+	@exec src/test/bin/bench-width --peer=$(CURDIR)/target/newest-peer/usr/sbin/ovsdb-server '--rows=$(ROWS)' --servers=$(SERVERS) $(BENCH)
 
 bench-fleet: build target/newest-peer
 	@src/test/bin/install-packages
@@ -275,4 +280,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak fuzz overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak fuzz overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-width bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

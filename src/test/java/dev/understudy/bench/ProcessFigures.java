@@ -1,8 +1,11 @@
 package dev.understudy.bench;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * What Linux says of a process, in /proc.
@@ -14,14 +17,42 @@ record ProcessFigures(long pid) {
     private static final double MICROS_PER_TICK = 10_000;
     private static final int USER_TIME_FIELD = 14;
     private static final int SYSTEM_TIME_FIELD = 15;
+    private static final int CHILDREN_USER_TIME_FIELD = 16;
+    private static final int CHILDREN_SYSTEM_TIME_FIELD = 17;
     private static final double KIB_PER_MIB = 1024;
 
     /** Processor time that all threads of the process have used since it began, in microseconds, to 10,000 microseconds. */
     double cpuMicros() throws IOException {
+        return micros(USER_TIME_FIELD, SYSTEM_TIME_FIELD);
+    }
+
+    /** The same for the children that have ended. */
+    double childrenCpuMicros() throws IOException {
+        return micros(CHILDREN_USER_TIME_FIELD, CHILDREN_SYSTEM_TIME_FIELD);
+    }
+
+    /** The exact CPU time of each thread in nanoseconds, by its id. A JVM's compilers are left out, because they rest once it is warm. */
+    Map<String, Long> threadNanos() throws IOException {
+        Map<String, Long> nanos = new HashMap<>();
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
+            for (Path thread : threads) {
+                try {
+                    if (!Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                        nanos.put(thread.getFileName().toString(), Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]));
+                    }
+                } catch (IOException e) {
+                    // The thread has just ended.
+                }
+            }
+        }
+        return nanos;
+    }
+
+    private double micros(int userField, int systemField) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         // The second field is the program's name in parentheses, and may hold spaces.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return (Long.parseLong(fields[USER_TIME_FIELD - 3]) + Long.parseLong(fields[SYSTEM_TIME_FIELD - 3])) * MICROS_PER_TICK;
+        return (Long.parseLong(fields[userField - 3]) + Long.parseLong(fields[systemField - 3])) * MICROS_PER_TICK;
     }
 
     /** Resident memory now, in MiB. */

@@ -61,12 +61,12 @@ record SeedFile(int ports, int members, int flows) {
         return uuid(new SplittableRandom(1000 + number % DATAPATHS));
     }
 
-    private interface Body {
+    interface Body {
         void writeTo(OutputStream sink) throws IOException;
     }
 
     /** Writes a record: the header needs the length and the hash, so the body is made twice rather than kept. */
-    private static void record(OutputStream out, Body body) throws IOException {
+    static void record(OutputStream out, Body body) throws IOException {
         Meter meter = new Meter();
         body.writeTo(meter);
         meter.write('\n');
@@ -121,7 +121,7 @@ record SeedFile(int ports, int members, int flows) {
         text.add("}");
     }
 
-    private static String uuid(SplittableRandom random) {
+    static String uuid(SplittableRandom random) {
         String hex = HexFormat.of().toHexDigits(random.nextLong()) + HexFormat.of().toHexDigits(random.nextLong());
         return hex.substring(0, 8) + "-" + hex.substring(8, 12) + "-4" + hex.substring(13, 16) + "-a" + hex.substring(17, 20) + "-"
                 + hex.substring(20);

@@ -41,6 +41,7 @@ final class ActiveBackup implements ServiceModel {
         this.means = means;
         this.schema = database.schema();
         this.execution = new Execution(database, journal, listener, false, alwaysDurable, means, null);
+        execution.setBackpressure(host.snapshots()::delaysWrites);
     }
 
     @Override
@@ -51,6 +52,11 @@ final class ActiveBackup implements ServiceModel {
     @Override
     public String word() {
         return (copy().isShownAsClustered() ? PairModel.CLUSTERED : PairModel.STANDALONE).word();
+    }
+
+    @Override
+    public boolean isAvailable() {
+        return execution.hasContents();
     }
 
     @Override
@@ -70,7 +76,7 @@ final class ActiveBackup implements ServiceModel {
     @Override
     public boolean isConnected() {
         ClientService now = service;
-        return !copy().isShownAsClustered() || !(mayBeDeposed(now) || isStale(now) && !host.failsOverManually());
+        return isAvailable() && (!copy().isShownAsClustered() || !(mayBeDeposed(now) || isStale(now) && !host.failsOverManually()));
     }
 
     @Override

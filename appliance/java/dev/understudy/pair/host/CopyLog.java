@@ -1,5 +1,6 @@
 package dev.understudy.pair.host;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.pair.peering.MessageLimits;
 import dev.understudy.pair.protocol.RecordLog;
 import dev.understudy.store.record.LogEntry;
@@ -14,10 +15,12 @@ import java.util.List;
  * writer may not have written yet. Used by the participant's steps, one at a time.
  */
 final class CopyLog implements RecordLog {
+    private final MemoryBudget budget;
     private LogView written;
     private final List<LogRecord> appended = new ArrayList<>();
 
-    CopyLog(LogView written) {
+    CopyLog(LogView written, MemoryBudget budget) {
+        this.budget = budget;
         this.written = written;
     }
 
@@ -59,18 +62,25 @@ final class CopyLog implements RecordLog {
         return behind <= 0 ? written.at(index) : appended.get(Math.toIntExact(behind - 1)).position();
     }
 
+    /** A backup and the replicas take a quarter of the budget together. Their connections are charged for it. */
+    @Override
+    public long windowBytes() {
+        return budget.partBytes() / 2;
+    }
+
     @Override
     public List<? extends LogEntry> read(long after, long upTo) {
+        int limitBytes = MessageLimits.bytesWithin(windowBytes(), MessageLimits.MESSAGE_BYTES);
         long end = written.last().index();
         if (after < end) {
-            List<LogRecord> records = written.read(after, Math.min(upTo, end), MessageLimits.MESSAGE_BYTES);
+            List<LogRecord> records = written.read(after, Math.min(upTo, end), limitBytes);
             return records.size() <= MessageLimits.MESSAGE_RECORDS ? records : records.subList(0, MessageLimits.MESSAGE_RECORDS);
         }
         int from = Math.toIntExact(after - end);
         int count = 0;
         for (long bytes = 0; from + count < Math.min(appended.size(), upTo - end) && count < MessageLimits.MESSAGE_RECORDS; count++) {
             bytes += appended.get(from + count).size();
-            if (count > 0 && bytes > MessageLimits.MESSAGE_BYTES) {
+            if (count > 0 && bytes > limitBytes) {
                 break;
             }
         }

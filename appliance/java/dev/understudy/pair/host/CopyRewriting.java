@@ -3,22 +3,24 @@ package dev.understudy.pair.host;
 import dev.understudy.base.vlog.EventLog;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
-import dev.understudy.data.engine.DatabaseReplacement;
-import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.ChangeDigest;
+import dev.understudy.pair.protocol.LocalCopy;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.storage.DatabaseFile;
 import dev.understudy.store.storage.SnapshotInstallation;
 import dev.understudy.store.storage.Truncation;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Cuts the file of a served copy, or puts another database in its place: what is long beside the database's writer, what is short on it, so that clients are
- * served all the time and see differences only. One thing at a time, and not while the file is compacted.
+ * served all the time and see differences only, as far as {@link ContentsLoading} finds room for that. One thing at a time, and not while
+ * the file is compacted.
  */
 final class CopyRewriting {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
@@ -46,8 +48,12 @@ final class CopyRewriting {
     }
 
     /** As {@link dev.understudy.pair.protocol.LocalCopy#install}. */
-    void install(Position at, Database contents, boolean losesWrites) {
-        begin(() -> install(at, contents, losesWrites, file.beginInstall(contents, at, COMMENT, host.dateMs())));
+    void install(Position at, LocalCopy.Contents contents, boolean losesWrites) {
+        begin(() -> load(loading -> write(at, loading, loading.load(contents::load), losesWrites), () -> {
+            running = false;
+            EventLog.tell("resync", "database", host.served().name(), "index", Long.toString(at.index()), "lineage", at.lineage().toString());
+            copy.events().installed(at);
+        }));
     }
 
     private void begin(Runnable action) {
@@ -99,32 +105,63 @@ final class CopyRewriting {
         }
         Changes back = file.recede(end);
         if (back != null) {
-            show(file.database(), end, back, ChangeDigest.of(back), rollback());
+            copy.show(file.database(), end, back, ChangeDigest.of(back), rollback());
             next.run();
             return;
         }
-        DatabaseSnapshot present = copy.transactor().releasedContents();
-        beside(() -> {
-            Database past = file.stateAt(end);
-            Changes difference = DatabaseReplacement.ready(present, past);
-            ChangeDigest digest = ChangeDigest.of(difference);
-            return () -> {
+        load(loading -> {
+            Database past = loading.load(predecessor -> file.stateAt(end, predecessor));
+            host.awaitOnWriter(() -> {
                 file.adopt(past, end);
-                show(past, end, difference, digest, rollback());
-                next.run();
+                loading.show(end, rollback());
+            });
+        }, next);
+    }
+
+    /**
+     * Replaces the contents, and lets nothing else touch them meanwhile. A failure leaves the file's contents served, even if they had been dropped.
+     *
+     * @param work runs beside the writer
+     * @param next runs on the writer, unless the work has failed
+     */
+    private void load(Consumer<ContentsLoading> work, Runnable next) {
+        copy.beginPostponing();
+        // Not one of the readers, because it may wait for them.
+        Thread.ofPlatform().daemon().name("load-" + host.served().name()).start(() -> {
+            Runnable end = attempt(work, next);
+            try {
+                if (!host.model().isAvailable()) {
+                    host.reloadContents();
+                }
+            } catch (RuntimeException e) {
+                // All requests stay postponed, so that the server can never become active without its rows.
+                copy.events().failed("the new contents could not be installed, and the old ones cannot be read again (" + e.getMessage()
+                        + "); check the disk, then restart the server");
+                return;
+            }
+            copy.onWriterAnyway(true, () -> {
+                guarded(end, () -> { });
+                copy.endPostponing();
+            });
+        });
+    }
+
+    /** Returns what is then to be done on the writer. The new rows are garbage by then if the work has failed. */
+    private Runnable attempt(Consumer<ContentsLoading> work, Runnable next) {
+        try (ContentsLoading loading = new ContentsLoading(host)) {
+            work.accept(loading);
+            return next;
+        } catch (RuntimeException | Error e) {
+            Throwable failure = e instanceof CompletionException ? e.getCause() : e;
+            return () -> {
+                running = false;
+                copy.fail(failure);
             };
-        }, () -> { });
+        }
     }
 
     private Provenance rollback() {
         return new Provenance(host.dateMs(), "", Provenance.ROLLBACK);
-    }
-
-    /** Serves other contents of the same schema. The provenance is as in {@link dev.understudy.serve.transact.ServedDatabase#replaced}. */
-    private void show(Database next, Position at, Changes difference, ChangeDigest digest, Provenance provenance) {
-        copy.transactor().replace(next, at.index());
-        copy.cameTo(at);
-        host.served().replaced(at.id(), difference, digest, true, false, provenance);
     }
 
     private void putAside(Position end, boolean losesWrites) {
@@ -152,26 +189,20 @@ final class CopyRewriting {
         copy.events().cut(end);
     }
 
-    private void install(Position at, Database contents, boolean losesWrites, SnapshotInstallation installation) {
-        boolean isSameSchema = contents.schema() == host.served().schema();
-        DatabaseSnapshot present = copy.transactor().releasedContents();
-        beside(() -> {
-            Changes difference = isSameSchema ? DatabaseReplacement.ready(present, contents) : Changes.NONE;
-            ChangeDigest digest = ChangeDigest.of(difference);
+    private void write(Position at, ContentsLoading loading, Database contents, boolean losesWrites) {
+        try (SnapshotInstallation installation = host.onWriter(() -> file.beginInstall(contents, at, COMMENT, host.dateMs())).join()) {
             installation.write();
-            return () -> {
-                installation.swap(losesWrites);
-                installation.close();
-                host.look(); // Otherwise this server could be in sync, and "ok", before its health names the old file.
-                if (isSameSchema) {
-                    show(contents, at, difference, digest, null);
-                } else {
-                    host.serveAnother(at);
+            host.awaitOnWriter(() -> {
+                try {
+                    installation.swap(losesWrites);
+                } finally {
+                    // The new file is in use even if its name could not be synced.
+                    if (file.database() == contents) {
+                        host.look(); // Otherwise this server could be in sync, and "ok", before its health names the old file.
+                        loading.show(at, null);
+                    }
                 }
-                running = false;
-                EventLog.tell("resync", "database", host.served().name(), "index", Long.toString(at.index()), "lineage", at.lineage().toString());
-                copy.events().installed(at);
-            };
-        }, installation::close);
+            });
+        }
     }
 }

@@ -1,6 +1,10 @@
 package dev.understudy.pair.host;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.engine.Conversion;
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.monitor.History;
@@ -17,6 +21,7 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.HeldSnapshots;
 import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ReleaseGate;
@@ -53,6 +58,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps a database that is served from a file: opens the file, compacts it when it is time, and closes it. */
 public final class DatabaseHost implements AutoCloseable {
@@ -70,6 +78,7 @@ public final class DatabaseHost implements AutoCloseable {
     private static final int ROOM_MIN_BYTES = 16 << 20;
     /** How long a close waits for the transaction that is being executed. */
     private static final int CLOSE_LIMIT_SECONDS = 5;
+    private static final Logger LOG = LoggerFactory.getLogger("failover");
 
     private final Path path;
     private final Path directory;
@@ -83,6 +92,7 @@ public final class DatabaseHost implements AutoCloseable {
     private final Execution.Means means;
     private final Syncer syncer;
     private final Compactor compactor;
+    private final HeldSnapshots snapshots;
     private final ServedCopy copy;
     private final HostedIndex index;
     private final CompactionPolicy policy;
@@ -130,6 +140,7 @@ public final class DatabaseHost implements AutoCloseable {
         String name = file.database().schema().name();
         this.means = threads.means("writer-" + name, clockMs);
         this.syncer = options.tape().isLive() ? Syncer.start(file) : Syncer.immediate(file);
+        this.snapshots = new HeldSnapshots(threads.budget(), () -> copy().resume());
         this.copy = new ServedCopy(this, file);
         this.index = new HostedIndex(this, clockMs, threads.administration(), () -> owner.connectedChanged(served));
         serve(history());
@@ -215,6 +226,32 @@ public final class DatabaseHost implements AutoCloseable {
     /** Where work is done whose length grows with the database. */
     Executor readers() {
         return threads.encoders();
+    }
+
+    MemoryBudget budget() {
+        return threads.budget();
+    }
+
+    HeldSnapshots snapshots() {
+        return snapshots;
+    }
+
+    /** Computes something on the writer, with nothing half done. Fails once the file is closed. */
+    <T> CompletableFuture<T> onWriter(Supplier<T> action) {
+        return CompletableFuture.supplyAsync(() -> {
+            if (closed) {
+                throw new OvsdbException(ErrorTag.ABORTED, path + ": the database was removed, or the server is stopping");
+            }
+            return action.get();
+        }, task -> execution().executeInOrderHere(true, task));
+    }
+
+    /** Runs something there, and waits for it. */
+    void awaitOnWriter(Runnable action) {
+        onWriter(() -> {
+            action.run();
+            return null;
+        }).join();
     }
 
     /** The file as one of the copies that servers have of the database. */
@@ -366,15 +403,51 @@ public final class DatabaseHost implements AutoCloseable {
         owner.serviceChanged(served);
     }
 
-    /** Serves what the file holds now, which is of another schema. On the writer, with nothing half done. */
+    /** Serves what the file holds now, with a new history and perhaps another schema. On the writer, with nothing half done. */
     void serveAnother(Position at) {
         ServedDatabase before = served;
+        ClientService service = model.service();
         succeed(at);
+        if (!model.service().equals(service)) {
+            serveNow(service);
+        }
         owner.replaced(before, served);
+    }
+
+    /**
+     * Frees the contents to make room for others; the file stays as it is. Clients are disconnected and refused until {@link #serveAnother}, and nothing may
+     * change the database until then. Completes when the rows are garbage. Thread-safe.
+     */
+    CompletableFuture<Void> dropContents() {
+        return onWriter(() -> {
+            LOG.warn("{}: disconnecting all clients until the new contents are loaded, because the old ones do not fit into memory beside them; "
+                    + "to avoid that, give the server {}", served.name(), MemoryBudget.LARGER_HEAP);
+            Database empty = new Database(served.schema(), uuids);
+            file.unload(empty);
+            served.dropContents(empty);
+            owner.connectedChanged(served);
+            dismissClients("database " + served.name() + " is loading new contents");
+            return snapshots.hurry();
+        }).thenCompose(released -> released);
+    }
+
+    /**
+     * Serves the file's contents again, after others failed to replace them. Reads the file, and waits for the writer.
+     *
+     * @throws OvsdbException when the file cannot be read
+     */
+    void reloadContents() {
+        Position at = file.applied();
+        Database contents = file.stateAt(at, Predecessor.NONE);
+        awaitOnWriter(() -> {
+            file.adopt(contents);
+            serveAnother(at);
+        });
     }
 
     private void succeed(Position at) {
         ActiveBackup before = model;
+        snapshots.hurry();
         serve(new History(at.id()));
         if (!before.execution().transactor().gate().isOpen()) {
             copy.served(at, before.service());
@@ -410,12 +483,13 @@ public final class DatabaseHost implements AutoCloseable {
     }
 
     private boolean isRewriting() {
-        return compactor.isRunning() || copy.isRewriting();
+        return compactor.isRunning() || copy.isRewriting() || !model.isAvailable();
     }
 
     private CompletableFuture<Void> compactNow(DatabaseFile.History history) {
         policy.compacted(clockMs.getAsLong(), DatabaseHost::below);
-        return compactor.start(file.database().snapshot(), history, options.tape().dateMs()).thenRun(onCompacted);
+        DatabaseSnapshot rows = file.database().snapshot();
+        return compactor.start(rows, history, options.tape().dateMs(), snapshots.hold(served, rows, () -> { })).thenRun(onCompacted);
     }
 
     /**
@@ -549,7 +623,7 @@ public final class DatabaseHost implements AutoCloseable {
         }, null);
         idle.completeOnTimeout(null, CLOSE_LIMIT_SECONDS, TimeUnit.SECONDS).join();
         syncer.close();
-        OfflineChange.remember(file, facts);
+        OfflineChange.remember(file, facts, model.isAvailable());
         facts.close();
         file.close();
     }

@@ -85,10 +85,10 @@ final class OfflineChange {
     }
 
     /** Makes it possible to find out at the next start. */
-    static void remember(DatabaseFile file, FactsFile facts) {
+    static void remember(DatabaseFile file, FactsFile facts, boolean isLoaded) {
         try {
             if (facts.facts() != null) {
-                boolean counts = facts.wasActive() && file.applied().equals(file.position());
+                boolean counts = isLoaded && facts.wasActive() && file.applied().equals(file.position());
                 facts.save(new FactsFile.Stopped(file.position(), SchemaSum.of(file.database().schema()), System.currentTimeMillis(),
                         counts ? ColumnSums.of(file.database().snapshot()) : ColumnSums.NONE));
             }

@@ -2,7 +2,9 @@ package dev.understudy.pair.host;
 
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
@@ -18,12 +20,15 @@ import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.Batch;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.ReleaseGate;
+import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Transactor;
+import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.record.HistoryEntry;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.storage.DatabaseFile;
+import dev.understudy.store.storage.Spool;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,6 +79,10 @@ final class ServedCopy implements LocalCopy {
     private boolean applying;
     /** Up to which index was told that records are written. */
     private long told;
+    /** What was asked while other contents are being loaded; null at other times. */
+    private List<Runnable> postponed;
+    /** Whether released records wait for a reader of a snapshot. */
+    private boolean isDelayed;
 
     /**
      * Up to which index records are released, for the writer, who may get to that later and then needs to know the last only. One of these is for as long
@@ -107,7 +116,7 @@ final class ServedCopy implements LocalCopy {
     ServedCopy(DatabaseHost host, DatabaseFile file) {
         this.host = host;
         this.file = file;
-        this.log = new CopyLog(file.records().view());
+        this.log = new CopyLog(file.records().view(), host.budget());
         this.rewriting = new CopyRewriting(host, file, this);
         this.synced = new SyncedPositions(host.syncer(), position -> events.durable(position), this::fail);
     }
@@ -192,14 +201,36 @@ final class ServedCopy implements LocalCopy {
 
     /** Has something done on the writer, with nothing half done. */
     void onWriter(boolean mayTakeLong, Runnable action) {
-        Runnable guarded = () -> {
-            try {
+        onWriterAnyway(mayTakeLong, () -> {
+            if (postponed == null) {
                 action.run();
-            } catch (RuntimeException | Error e) {
-                fail(e);
+            } else {
+                postponed.add(action);
             }
-        };
-        host.execution().executeInOrderHere(mayTakeLong, guarded);
+        });
+    }
+
+    /** The same, also while other contents are being loaded. */
+    void onWriterAnyway(boolean mayTakeLong, Runnable action) {
+        host.execution().executeInOrderHere(mayTakeLong, () -> guarded(action));
+    }
+
+    private void guarded(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+    }
+
+    /** A reader has released its snapshot, so writes may continue. The end of this task's batch wakes those of clients. Thread-safe. */
+    void resume() {
+        host.execution().executeInOrder(() -> {
+            if (isDelayed) {
+                isDelayed = false;
+                onWriter(false, () -> show(false));
+            }
+        });
     }
 
     @Override
@@ -324,6 +355,9 @@ final class ServedCopy implements LocalCopy {
         if (executes) {
             transactor().publishReleased();
             return;
+        } else if (host.snapshots().delaysWrites()) {
+            isDelayed = true;
+            return;
         }
         long end = Math.min(transactor().gate().released(), file.position().index());
         boolean isDone = apply(end, mayTakeLong);
@@ -408,12 +442,27 @@ final class ServedCopy implements LocalCopy {
     }
 
     @Override
+    public Runnable hold(DatabaseSnapshot snapshot, Runnable hurry) {
+        ServedDatabase served = host.served();
+        Runnable release = host.snapshots().hold(served, snapshot, hurry);
+        if (served.schema() != snapshot.schema() || !served.model().isAvailable()) {
+            hurry.run();
+        }
+        return release;
+    }
+
+    @Override
+    public Spool newSpool() {
+        return new Spool(FilePaths.followLinks(host.path()));
+    }
+
+    @Override
     public void cut(Position end, boolean losesWrites) {
         rewriting.cut(end, losesWrites);
     }
 
     @Override
-    public void install(Position at, Database contents, boolean losesWrites) {
+    public void install(Position at, Contents contents, boolean losesWrites) {
         rewriting.install(at, contents, losesWrites);
     }
 
@@ -468,8 +517,32 @@ final class ServedCopy implements LocalCopy {
         return events;
     }
 
+    /** Keeps the database as it is: all that is asked of the copy from now on waits for {@link #endPostponing}. */
+    void beginPostponing() {
+        postponed = new ArrayList<>();
+    }
+
+    void endPostponing() {
+        List<Runnable> actions = postponed;
+        postponed = null;
+        for (Runnable action : actions) {
+            if (postponed == null) {
+                guarded(action);
+            } else {
+                postponed.add(action);
+            }
+        }
+    }
+
+    /** Serves other contents of the same schema. The provenance is as in {@link ServedDatabase#replaced}. */
+    void show(Database next, Position at, Changes difference, ChangeDigest digest, Provenance provenance) {
+        transactor().replace(next, at.index());
+        cameTo(at);
+        host.served().replaced(at.id(), difference, digest, true, false, provenance);
+    }
+
     /** What is served is now what it is at a position, which is committed. */
-    void cameTo(Position at) {
+    private void cameTo(Position at) {
         transactor().gate().reset(at.index());
         told = at.index();
         file.release(at.index());

@@ -1,19 +1,15 @@
 package dev.understudy.pair.peering;
 
 import dev.understudy.base.vlog.LongWork;
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.json.JsonException;
-import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.relay.replication.InconsistentException;
-import dev.understudy.relay.replication.PartwiseStaging;
-import dev.understudy.relay.replication.TableUpdates;
+import dev.understudy.data.json.JsonReader;
 import dev.understudy.store.record.Position;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A copy of a database that comes in parts, built beside what is served. Any thread may call; what is long is done by workers, one part after the other. */
+/** A copy of a database that comes in parts. Any thread may call; what is long is done by workers, one part after the other. */
 final class IncomingSnapshot {
     /** Who is told how it goes, by workers. */
     interface Owner {
@@ -21,7 +17,7 @@ final class IncomingSnapshot {
         void taken(IncomingSnapshot copy, long parts);
 
         /** All of it is there. */
-        void complete(IncomingSnapshot copy, Database contents);
+        void complete(IncomingSnapshot copy, ReceivedCopy contents);
 
         /** It cannot be used. */
         void unusable(IncomingSnapshot copy, String why);
@@ -31,7 +27,7 @@ final class IncomingSnapshot {
 
     private final long number;
     private final Position position;
-    private final PartwiseStaging staging;
+    private final ReceivedCopy contents;
     private final Owner owner;
     private final Executor workers;
     private final ArrayDeque<Runnable> work = new ArrayDeque<>();
@@ -43,11 +39,11 @@ final class IncomingSnapshot {
     private long parts;
 
     /** @param progress counts rows; closed by this */
-    IncomingSnapshot(long number, Position position, PartwiseStaging staging, Owner owner, LongWork progress, Executor workers) {
+    IncomingSnapshot(long number, Position position, ReceivedCopy contents, Owner owner, LongWork progress, Executor workers) {
         this.progress = progress;
         this.number = number;
         this.position = position;
-        this.staging = staging;
+        this.contents = contents;
         this.owner = owner;
         this.workers = workers;
     }
@@ -62,10 +58,10 @@ final class IncomingSnapshot {
     }
 
     /** Takes the next rows. */
-    void add(TableUpdates rows) {
+    void add(JsonReader rows) {
         later(() -> {
-            staging.add(rows);
-            progress.reach(staging.rowCount());
+            contents.add(rows);
+            progress.reach(contents.rowCount());
             owner.taken(this, ++parts);
         });
     }
@@ -74,7 +70,6 @@ final class IncomingSnapshot {
     void end(long expectedParts) {
         later(() -> {
             if (parts == expectedParts) {
-                Database contents = staging.finish();
                 progress.close();
                 owner.complete(this, contents);
             } else {
@@ -85,8 +80,9 @@ final class IncomingSnapshot {
 
     /** Nobody wants it any more. */
     synchronized void cancel() {
-        over = true;
         work.clear();
+        later(contents::close);
+        over = true;
         progress.close();
     }
 
@@ -109,7 +105,7 @@ final class IncomingSnapshot {
         while (next != null) {
             try {
                 next.run();
-            } catch (InconsistentException | OvsdbException | JsonException e) {
+            } catch (JsonException e) {
                 fail(e.getMessage());
             } catch (RuntimeException | Error bug) {
                 LOG.error("internal error while receiving a full copy; please report this bug", bug);
@@ -120,7 +116,7 @@ final class IncomingSnapshot {
     }
 
     private synchronized Runnable next() {
-        Runnable next = over ? null : work.poll();
+        Runnable next = work.poll();
         working = next != null;
         return next;
     }

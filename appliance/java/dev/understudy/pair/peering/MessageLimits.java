@@ -20,6 +20,14 @@ public final class MessageLimits {
     static final int HELLO_DATABASES = 10_000;
     /** How many servers may be connected as followers; one more is refused. */
     static final int PEERS = 1_000;
+    /** A window has room for this many messages, unless they would be shorter than the minimum. */
+    private static final int WINDOW_MIN_MESSAGES = 8;
+    private static final int MESSAGE_MIN_BYTES = 16 << 10;
 
     private MessageLimits() {}
+
+    /** How long a message may be within a window, which is small when memory is short. */
+    public static int bytesWithin(long windowBytes, int limitBytes) {
+        return Math.clamp(windowBytes / WINDOW_MIN_MESSAGES, MESSAGE_MIN_BYTES, limitBytes);
+    }
 }

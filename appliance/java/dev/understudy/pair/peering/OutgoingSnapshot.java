@@ -2,53 +2,57 @@ package dev.understudy.pair.peering;
 
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.engine.DatabaseSnapshot;
-import dev.understudy.data.engine.Row;
-import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.json.JsonWriter;
-import dev.understudy.data.schema.ColumnSchema;
-import dev.understudy.data.value.Datum;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcWriter;
+import dev.understudy.pair.protocol.LocalCopy;
 import dev.understudy.serve.role.Epoch;
-import dev.understudy.store.record.ExactDatumWriter;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.Spool;
+import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of a database on its way to another server: its schema, its rows in parts, as &lt;table-updates2&gt; objects without what is ephemeral, and the
- * end. No more than some parts are under way, and what is held in memory beside them is a snapshot. Any thread may call.
+ * A copy of a database on its way to another server: its schema, its rows in parts, and the end. Parts are encoded from a snapshot as the receiver takes them.
+ * If the snapshot keeps too many overwritten rows in memory, the rest is encoded at once and waits on disk. Any thread may call.
  */
 final class OutgoingSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger("failover");
-    private static final byte[] INITIAL = JsonWriter.encodeName("initial");
 
     private final String database;
     private final long number;
-    private final Epoch epoch;
-    private final Position position;
-    private final DatabaseSnapshot snapshot;
     private final Consumer<byte[]> send;
+    private final LongSupplier windowBytes;
     private final Executor workers;
     /** How far it is, in rows; nothing before it has begun. */
     private LongWork progress = LongWork.NONE;
-    private long rows;
-    private int table;
-    private int page;
+    private int partBytes;
     private long parts;
     private long taken;
-    private boolean working;
+    private boolean isHurried;
+    /** True until the start too. Only the thread that has set it uses the fields after {@link #over}. */
+    private boolean working = true;
     private boolean over;
+    /** Null when all rows are encoded. */
+    private SnapshotParts unencoded;
+    private Runnable release;
+    private Spool encoded;
+    /** For each part in the spool, the number of rows up to its end. */
+    private final ArrayDeque<Long> rowCounts = new ArrayDeque<>();
 
-    /** @param number distinguishes it from other copies on the same connection */
-    OutgoingSnapshot(String database, long number, Epoch epoch, Position position, DatabaseSnapshot snapshot, Consumer<byte[]> send, Executor workers) {
+    /**
+     * @param number distinguishes it from other copies on the same connection
+     * @param windowBytes how much may be under way at present; one part always may
+     */
+    OutgoingSnapshot(String database, long number, Consumer<byte[]> send, LongSupplier windowBytes, Executor workers) {
         this.database = database;
         this.number = number;
-        this.epoch = epoch;
-        this.position = position;
-        this.snapshot = snapshot;
         this.send = send;
+        this.windowBytes = windowBytes;
         this.workers = workers;
     }
 
@@ -56,19 +60,20 @@ final class OutgoingSnapshot {
         return number;
     }
 
-    /** @param to who gets it, for people */
-    void start(String to) {
-        long total = snapshot.tables().stream().mapToLong(TableSnapshot::rowCount).sum();
-        synchronized (this) {
-            if (over) {
-                return;
-            }
-            progress = LongWork.begin("sending " + database + " to " + to, total);
-        }
+    /** Call once, before the other methods. */
+    void start(String receiver, Epoch epoch, Position position, DatabaseSnapshot snapshot, LocalCopy origin) {
         JsonWriter out = begin(PeerMethod.CONTENTS);
-        MessageWriter.position(MessageWriter.epoch(out, epoch), position).raw(snapshot.schema().text()).value(total);
-        end(out);
-        goOn();
+        MessageWriter.position(MessageWriter.epoch(out, epoch), position).raw(snapshot.schema().text()).value(snapshot.rowCount());
+        send.accept(end(out));
+        unencoded = new SnapshotParts(snapshot);
+        encoded = origin.newSpool();
+        release = origin.hold(snapshot, this::hurry);
+        synchronized (this) {
+            progress = LongWork.begin("sending " + database + " to " + receiver, snapshot.rowCount());
+            partBytes = MessageLimits.bytesWithin(windowBytes.getAsLong(), MessageLimits.COPY_PART_BYTES);
+            working = false;
+            goOn();
+        }
     }
 
     /** The other side has taken so many parts. */
@@ -77,102 +82,98 @@ final class OutgoingSnapshot {
         goOn();
     }
 
+    private synchronized void hurry() {
+        isHurried = true;
+        goOn();
+    }
+
     /** Nobody wants it any more. */
     synchronized void cancel() {
         over = true;
         progress.close();
+        goOn();
+    }
+
+    private synchronized boolean hasRoom() {
+        return parts - taken < Math.clamp(windowBytes.getAsLong() / partBytes, 1, MessageLimits.COPY_WINDOW_PARTS);
     }
 
     private synchronized void goOn() {
-        if (!working && !over && parts - taken < MessageLimits.COPY_WINDOW_PARTS) {
+        if (!working && (over || hasRoom() || isHurried && unencoded != null)) {
             working = true;
-            workers.execute(this::sendPartGuarded);
+            workers.execute(over ? this::free : this::workGuarded);
         }
     }
 
-    private void sendPartGuarded() {
+    /** The last task: {@link #working} stays set. */
+    private void free() {
+        letGo();
+        encoded.close();
+    }
+
+    private void letGo() {
+        unencoded = null;
+        if (release != null) {
+            release.run();
+            release = null;
+        }
+    }
+
+    private void workGuarded() {
         try {
-            sendPart();
+            work();
+        } catch (OvsdbException e) {
+            LOG.error("{}: cannot send a full copy: {}; the other server will request another; check the disk and its free space", database, e.getMessage());
+            cancel();
         } catch (RuntimeException | Error bug) {
             LOG.error("{}: internal error while sending a full copy; please report this bug", database, bug);
             cancel();
         }
+        synchronized (this) {
+            working = false;
+            goOn();
+        }
     }
 
-    private void sendPart() {
-        JsonWriter out = begin(PeerMethod.ROWS);
-        boolean more = writeRows(out);
-        end(out);
+    private void work() {
+        if (!hasRoom()) {
+            if (unencoded != null) {
+                encoded.add(encode());
+            }
+            return;
+        }
+        send.accept(encoded.isEmpty() ? encode() : encoded.remove());
+        boolean isLast = unencoded == null && encoded.isEmpty();
         synchronized (this) {
             parts++;
-            working = false;
-            progress.reach(rows);
-            if (more) {
-                goOn();
-                return;
-            } else if (over) {
+            progress.reach(rowCounts.remove());
+            if (!isLast || over) {
                 return;
             }
-            over = true;
-            progress.close();
         }
-        JsonWriter last = begin(PeerMethod.CONTENTS_END);
-        last.value(parts);
-        end(last);
+        cancel();
+        send.accept(end(begin(PeerMethod.CONTENTS_END).value(parts)));
+    }
+
+    private byte[] encode() {
+        JsonWriter out = begin(PeerMethod.ROWS);
+        boolean hasMore = unencoded.write(out, partBytes);
+        rowCounts.add(unencoded.rowCount());
+        if (!hasMore) {
+            letGo();
+        }
+        return end(out);
     }
 
     private JsonWriter begin(String method) {
-        JsonWriter out = new JsonWriter(method.equals(PeerMethod.ROWS) ? MessageLimits.COPY_PART_BYTES + MessageLimits.COPY_PART_BYTES / 4 : 1024);
+        JsonWriter out = new JsonWriter(method.equals(PeerMethod.ROWS) ? partBytes + partBytes / 4 : 1024);
         JsonRpcWriter.beginNotification(out, method);
         return out.beginArray().value(database).value(number);
     }
 
-    private void end(JsonWriter out) {
+    private static byte[] end(JsonWriter out) {
         out.endArray();
         JsonRpcWriter.endNotification(out);
-        send.accept(out.toByteArray());
-    }
-
-    /** Writes the next rows; returns whether there are more. Used by one thread at a time. */
-    private boolean writeRows(JsonWriter out) {
-        out.beginObject();
-        while (table < snapshot.tables().size() && out.length() < MessageLimits.COPY_PART_BYTES) {
-            TableSnapshot next = snapshot.tables().get(table);
-            if (page < next.pageCount()) {
-                writeRows(next, out);
-            }
-            if (page == next.pageCount()) {
-                page = 0;
-                table++;
-            }
-        }
-        out.endObject();
-        return table < snapshot.tables().size();
-    }
-
-    private void writeRows(TableSnapshot table, JsonWriter out) {
-        out.name(table.schema().name()).beginObject();
-        while (page < table.pageCount() && out.length() < MessageLimits.COPY_PART_BYTES) {
-            for (Row row : table.page(page)) {
-                if (row != null) {
-                    write(table, row, out);
-                    rows++;
-                }
-            }
-            page++;
-        }
-        out.endObject();
-    }
-
-    private static void write(TableSnapshot rows, Row row, JsonWriter out) {
-        out.uuidName(row.uuid().high(), row.uuid().low()).put('{').name(INITIAL).put('{');
-        for (ColumnSchema column : rows.schema().columns()) {
-            Datum datum = row.get(column);
-            if (!column.isEphemeral() && !datum.equals(column.defaultDatum())) {
-                out.name(column.encodedName());
-                ExactDatumWriter.write(out, column.type(), datum);
-            }
-        }
-        out.endObject().endObject();
+        return out.toByteArray();
     }
 }

@@ -1,6 +1,5 @@
 package dev.understudy.pair.peering;
 
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.pair.protocol.CopyEvents;
@@ -353,6 +352,10 @@ public final class Participation implements CopyEvents {
         watch.steps();
         means.trace().accept(event);
         List<Effect> effects = decide(event);
+        if (event instanceof Event.Received(ServerId _, Message.Contents(Epoch _, Position _, LocalCopy.Contents refused))
+                && effects.stream().noneMatch(Effect.Install.class::isInstance)) {
+            means.own().execute(refused::close);
+        }
         isResuming = participant.isResuming();
         LOG.debug("{}: effects: {}", database, effects);
         carryOut(effects, 0);
@@ -447,7 +450,7 @@ public final class Participation implements CopyEvents {
             case Effect.Append(var entries) -> copy.append(entries);
             case Effect.AppendFork(Epoch epoch, Position parent, String reason) -> copy.appendFork(epoch, parent, reason);
             case Effect.Cut(Position end, boolean losesWrites) -> copy.cut(end, losesWrites);
-            case Effect.Install(Position at, Object contents, boolean losesWrites) -> copy.install(at, (Database) contents, losesWrites);
+            case Effect.Install(Position at, Object contents, boolean losesWrites) -> copy.install(at, (LocalCopy.Contents) contents, losesWrites);
             case Effect.Release(long index) -> copy.release(index);
             case Effect.Seek(SortedSet<String> remotes) -> post.seek(this, remotes);
             case Effect.ReadRegister() -> register.read(answerTo(nowMs()));

@@ -568,7 +568,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (link != null) {
             from.copy().withReleased((position, moment) -> link.execute(() -> {
                 if (routes.link(from.database(), to) == link) {
-                    link.copies().send(from.database(), epoch, position, moment.snapshot());
+                    link.copies().send(from, epoch, position, moment.snapshot());
                 }
             }));
         }

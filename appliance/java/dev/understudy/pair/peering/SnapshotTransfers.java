@@ -1,16 +1,12 @@
 package dev.understudy.pair.peering;
 
 import dev.understudy.base.vlog.LongWork;
-import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
-import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.pair.protocol.Event;
 import dev.understudy.pair.protocol.Message;
-import dev.understudy.relay.replication.PartwiseStaging;
-import dev.understudy.relay.replication.TableUpdates;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
@@ -18,6 +14,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,14 +38,17 @@ final class SnapshotTransfers {
     }
 
     /** Sends a copy; one that is on its way already is given up. */
-    void send(String database, Epoch epoch, Position position, DatabaseSnapshot snapshot) {
-        OutgoingSnapshot copy = new OutgoingSnapshot(database, ++numbers, epoch, position, snapshot, link::send, peers.workers());
+    void send(Participation from, Epoch epoch, Position position, DatabaseSnapshot snapshot) {
+        String database = from.database();
+        // All other servers may want a copy at once.
+        LongSupplier windowBytes = () -> from.copy().log().windowBytes() / Math.max(1, peers.routes().linksInUse(database).size());
+        OutgoingSnapshot copy = new OutgoingSnapshot(database, ++numbers, link::send, windowBytes, this::work);
         OutgoingSnapshot before = going.put(database, copy);
         if (before != null) {
             before.cancel();
         }
         LOG.info("{}: sending {} a copy as of record {}", database, link.hello().server(), position.index());
-        copy.start(link.hello().server().name());
+        copy.start(link.hello().server().name(), epoch, position, snapshot, from.copy());
     }
 
     /** A copy is being asked for; one that is coming in is thrown away. */
@@ -92,8 +93,7 @@ final class SnapshotTransfers {
             case PeerMethod.ROWS -> {
                 IncomingSnapshot copy = coming(database, number);
                 if (copy != null) {
-                    JsonReader rows = reader.value();
-                    copy.add(new TableUpdates(true, rows.text(), rows.position()));
+                    copy.add(reader.value());
                 }
             }
             case PeerMethod.CONTENTS_END -> {
@@ -109,6 +109,14 @@ final class SnapshotTransfers {
                 }
             }
             default -> throw new IllegalArgumentException(message.method());
+        }
+    }
+
+    private void work(Runnable task) {
+        try {
+            peers.workers().execute(task);
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("abandoning a full copy, because the server is shutting down");
         }
     }
 
@@ -129,10 +137,11 @@ final class SnapshotTransfers {
         moves(database);
         Epoch epoch = reader.epoch();
         Position position = reader.position();
-        PartwiseStaging staging = new PartwiseStaging(schema(database, SchemaReader.read(reader.value())), peers.home().newUuids());
+        ReceivedCopy contents = new ReceivedCopy(link.hello().server(), schema(database, SchemaReader.read(reader.value())), peers.home().newUuids(),
+                participation.copy().newSpool());
         LongWork progress = LongWork.begin("receiving " + database + " from " + link.hello().server(), reader.number());
         IncomingSnapshot before = coming.put(database,
-                new IncomingSnapshot(number, position, staging, new Intake(participation, epoch), progress, peers.workers()));
+                new IncomingSnapshot(number, position, contents, new Intake(participation, epoch), progress, this::work));
         if (before != null) {
             before.cancel();
         }
@@ -174,13 +183,13 @@ final class SnapshotTransfers {
         }
 
         @Override
-        public void complete(IncomingSnapshot copy, Database contents) {
+        public void complete(IncomingSnapshot copy, ReceivedCopy contents) {
             finish(copy, () -> participation.tell(new Event.Received(source, new Message.Contents(epoch, copy.position(), contents))));
         }
 
         @Override
         public void unusable(IncomingSnapshot copy, String why) {
-            finish(copy, () -> participation.quarantine(source, "the full copy from " + source + " cannot be used: " + why));
+            finish(copy, () -> participation.quarantine(source, ReceivedCopy.unusable(source, why)));
         }
 
         private void finish(IncomingSnapshot copy, Runnable report) {

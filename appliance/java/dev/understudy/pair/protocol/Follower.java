@@ -77,8 +77,8 @@ final class Follower {
     }
 
     /** Whether more may be sent before it reports what it has. */
-    boolean hasRoom() {
-        return sent - arrived < Participant.WINDOW_RECORDS && underwayBytes < Participant.WINDOW_BYTES;
+    boolean hasRoom(long windowBytes) {
+        return sent - arrived < Participant.WINDOW_RECORDS && underwayBytes < Math.clamp(windowBytes, 1, Participant.WINDOW_BYTES);
     }
 
     void send(List<? extends LogEntry> entries) {

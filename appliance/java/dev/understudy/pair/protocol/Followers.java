@@ -180,7 +180,7 @@ final class Followers {
             return;
         }
         long end = endFor(follower);
-        while (follower.sent < end && follower.hasRoom()) {
+        while (follower.sent < end && follower.hasRoom(self.log.windowBytes() / (follower.isReplica ? followers.size() : 1))) {
             List<? extends LogEntry> entries = self.log.read(follower.sent, end);
             if (entries.isEmpty()) {
                 // The file has them no more; the log says so from the next step on.

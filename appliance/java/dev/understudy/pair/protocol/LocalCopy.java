@@ -1,11 +1,14 @@
 package dev.understudy.pair.protocol;
 
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.Spool;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -15,6 +18,19 @@ import java.util.function.BiConsumer;
  * What becomes of the others is told later, as the event that {@link Effect} names.
  */
 public interface LocalCopy {
+    /** A full copy that has arrived, and is not in memory yet. */
+    interface Contents {
+        /**
+         * Builds the database, once, and frees what has arrived. Takes a time that grows with it.
+         *
+         * @throws dev.understudy.data.schema.OvsdbException when the copy cannot be used
+         */
+        Database load(Predecessor predecessor);
+
+        /** Frees what has arrived, if it is not going to be loaded. May wait for the disk. */
+        default void close() {}
+    }
+
     /** The log as far as it was written at the last {@link #advanceLog}. */
     RecordLog log();
 
@@ -31,10 +47,18 @@ public interface LocalCopy {
     void cut(Position end, boolean losesWrites);
 
     /** As {@link Effect.Install}. */
-    void install(Position at, Database contents, boolean losesWrites);
+    void install(Position at, Contents contents, boolean losesWrites);
 
     /** Calls, on any thread, with the database as it was at the last release, and its position: what a copy of it is made of. */
     void withReleased(BiConsumer<Position, HistorySnapshot> reader);
+
+    /** As {@link dev.understudy.serve.transact.HeldSnapshots#hold}, for a snapshot of {@link #withReleased}. Thread-safe. */
+    default Runnable hold(DatabaseSnapshot snapshot, Runnable hurry) {
+        return () -> { };
+    }
+
+    /** Room for a full copy that comes or goes. Thread-safe. */
+    Spool newSpool();
 
     /** As {@link Effect.Release}. */
     void release(long index);

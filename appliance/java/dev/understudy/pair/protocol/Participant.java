@@ -27,7 +27,7 @@ import java.util.TreeSet;
 public final class Participant {
     /** How many records may be under way to one follower, which it has not reported to have on disk. */
     public static final int WINDOW_RECORDS = 32_768;
-    /** How many bytes may be under way to one follower; the message that exceeds this is the last. */
+    /** How many bytes may be under way to one follower if the memory has room; the message that exceeds this is the last. */
     public static final int WINDOW_BYTES = 8 << 20;
     /** What follows the name of the server when {@link Event.Forget} is refused. */
     public static final String NOT_FORGOTTEN = " is not forgotten: ";

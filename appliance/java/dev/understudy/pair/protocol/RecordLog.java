@@ -18,6 +18,11 @@ public interface RecordLog {
     /** The records after an index and up to another, as many as fit into one message, at least one if there is any. */
     List<? extends LogEntry> read(long after, long upTo);
 
+    /** How much memory there is for what is under way to one backup, and again for all replicas together, in bytes. Thread-safe. */
+    default long windowBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** Whether a position is part of this log's history, as far as the log can tell. */
     default boolean holds(Position position) {
         return position.index() >= first().index() && position.index() <= last().index() && at(position.index()).equals(position);

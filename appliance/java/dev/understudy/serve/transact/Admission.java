@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,6 +20,7 @@ final class Admission {
     private final Map<Object, Integer> counts = new HashMap<>();
     private ClientService service = new ClientService.Active(Epoch.NONE);
     private boolean paused;
+    private BooleanSupplier backpressure = () -> false;
     /** Not null while writers wait for an operator's transaction. */
     private Object reservation;
     private long reservedUntilMs = Long.MIN_VALUE;
@@ -35,6 +37,11 @@ final class Admission {
     /** Has writers wait, whatever the service, or not any more. */
     void setPaused(boolean now) {
         paused = now;
+    }
+
+    /** Writers wait while the condition holds. It is checked again after each batch. */
+    void setBackpressure(BooleanSupplier condition) {
+        backpressure = condition;
     }
 
     /** Admits an operator's transaction until a time. Other writers wait until it comes, or the returned action runs. */
@@ -76,7 +83,8 @@ final class Admission {
     }
 
     private boolean defersWriters() {
-        return paused || reservation != null || service instanceof ClientService.Draining || gate.isFull() && !refusesWriters();
+        return paused || reservation != null || service instanceof ClientService.Draining
+                || (gate.isFull() || backpressure.getAsBoolean()) && !refusesWriters();
     }
 
     /** Keeps a transaction for later, if it is not to be executed for the moment. */

@@ -72,6 +72,7 @@ public final class Execution {
     private Execution successor;
     /** Whether the database is not served any more. Used on the writer. */
     private boolean retired;
+    private volatile boolean hasContents = true;
 
     /**
      * @param reserved whether the database is one of the server's own, which clients may not change
@@ -153,7 +154,7 @@ public final class Execution {
 
     /** Executes a transaction as part of the batch; returns false when that would take too long here. */
     private boolean execute(PendingTransaction transaction, boolean mayTakeLong) {
-        if (retired || transaction.client().isGone()) {
+        if (retired || !hasContents || transaction.client().isGone()) {
             transactor.waiting().remove(transaction);
             transaction.client().canceled(transaction);
             return true;
@@ -316,6 +317,22 @@ public final class Execution {
     /** Replaces the contents by another database of the same schema. On the writer, with nothing half done; the caller tells those who watch. */
     public void replace(Database next) {
         transactor().replace(next, transactor.index());
+    }
+
+    /** As {@link ServedDatabase#dropContents}. */
+    void dropContents(Database empty) {
+        hasContents = false;
+        replace(empty);
+    }
+
+    /** False once the contents have been dropped. Thread-safe. */
+    public boolean hasContents() {
+        return hasContents;
+    }
+
+    /** Writers wait while the condition holds. Call before the first task, or on the writer. */
+    public void setBackpressure(BooleanSupplier condition) {
+        transactor.admission().setBackpressure(condition);
     }
 
     /** Serves clients so, from the transactions on that come after this. */

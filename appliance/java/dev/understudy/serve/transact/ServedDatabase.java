@@ -4,6 +4,7 @@ import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.monitor.Audience;
@@ -98,6 +99,18 @@ public final class ServedDatabase implements CommitListener {
         monitors.close();
     }
 
+    /**
+     * Frees the rows for good, and cancels all further transactions. The model must report that it is not available unless its execution
+     * {@linkplain Execution#hasContents has contents}. Call on the writer, with nothing half done or held, and end the monitors next.
+     *
+     * @param empty stands in for the rows
+     */
+    public void dropContents(Database empty) {
+        model.execution().dropContents(empty);
+        history().forget();
+        release();
+    }
+
     public History history() {
         return monitors.history();
     }
@@ -146,10 +159,10 @@ public final class ServedDatabase implements CommitListener {
         model.withSnapshot(snapshot -> reader.accept(new HistorySnapshot(snapshot, history().head())), loop);
     }
 
-    /** The same for a thread that may wait. Returns null if the writer is busy for longer than the limit. */
+    /** The same for a thread that may wait. Returns null if the writer is busy for longer than the limit, or the contents have been dropped. */
     public HistorySnapshot awaitMoment(long limitMs) {
         CompletableFuture<HistorySnapshot> moment = new CompletableFuture<>();
-        withMoment(moment::complete, null);
+        withMoment(now -> moment.complete(model.execution().hasContents() ? now : null), null);
         return moment.completeOnTimeout(null, limitMs, TimeUnit.MILLISECONDS).join();
     }
 

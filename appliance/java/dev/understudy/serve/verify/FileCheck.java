@@ -98,7 +98,10 @@ final class FileCheck {
 
     private Expected expected() throws UncheckableException {
         Moment moment = moment();
-        return new Expected(Buckets.scan(new PastRows(moment.contents(), List.of(), pace), pace).sums(), file(moment));
+        long startBytes = database.history().head().totalBytes();
+        // The snapshot keeps the rows in memory that are overwritten meanwhile.
+        Pace scan = pace.orUrgent(() -> database.history().head().totalBytes() - startBytes > LiveDigest.BACKLOG_LIMIT_BYTES);
+        return new Expected(Buckets.scan(new PastRows(moment.contents(), List.of(), scan), scan).sums(), file(moment));
     }
 
     private Result compareDigests(int from) throws IOException, UncheckableException {

@@ -18,7 +18,7 @@ final class LiveDigest {
     /** The digest follows the history after this many commits, so that they do not stay in memory. */
     private static final int BATCH_TRANSACTIONS = 2_000;
     /** It also follows after commits of this size, and a scan stops resting when it keeps this much of forgotten commits in memory. */
-    private static final long BACKLOG_LIMIT_BYTES = 1 << 20;
+    static final long BACKLOG_LIMIT_BYTES = 1 << 20;
     private static final int MOMENT_LIMIT_MS = 5_000;
 
     private final ServedDatabase database;

@@ -384,7 +384,8 @@ final class Session implements ConnectionHandler, Watcher {
         }
         if (!database.model().isAvailable()) {
             throw new OvsdbException(ErrorTag.DATABASE_NOT_AVAILABLE, method + " request specifies database " + database.name()
-                    + " which is not yet available because it has not completed joining its cluster");
+                    + " which is not yet available because it " + (database.model().execution().hasContents() ? "has not completed joining its cluster"
+                            : "is loading new contents"));
         }
         return database;
     }

@@ -23,6 +23,9 @@ import java.util.List;
  * of it, and {@link #failure} says why. Only a file without a usable first record, the schema, is refused.
  */
 public final class FileReplay {
+    /** A record that is longer than this, and than the whole history may be, is applied in blocks. Other servers cannot follow across it. */
+    private static final int WHOLE_MIN_BYTES = 4 << 20;
+
     private final RecordReader records;
     private final UuidSource uuids;
     private final DatabaseSchema schema;
@@ -31,6 +34,7 @@ public final class FileReplay {
     private final RecordIndex index;
     private final List<Fork> forks = new ArrayList<>();
     private final long memoryEnd;
+    private final long wholeLimitBytes;
     private final Predecessor predecessor;
     private Database database;
     private long recordCount = 1;
@@ -72,6 +76,7 @@ public final class FileReplay {
         this.predecessor = predecessor;
         this.uuids = uuids;
         this.memoryEnd = memoryEnd;
+        this.wholeLimitBytes = Math.max(WHOLE_MIN_BYTES, limits.bytes());
         records.next();
         DatabaseSchema read = readSchema();
         this.schema = known == null ? read : known;
@@ -131,12 +136,40 @@ public final class FileReplay {
         baseBytes = records.end();
         TransactionReader transactions = new TransactionReader(database);
         while (records.next() != null) {
-            if (chain.position().index() < memoryEnd) {
-                apply(transactions, false);
-            } else {
+            if (chain.position().index() >= memoryEnd) {
                 pass();
+            } else if (records.header().length() > wholeLimitBytes) {
+                applyInBlocks(transactions);
+            } else {
+                apply(transactions, false);
             }
         }
+    }
+
+    private void applyInBlocks(TransactionReader transactions) {
+        boolean[] differences = new boolean[1];
+        try (LargeRecord first = records.large(); LargeRecord second = records.large()) {
+            TransactionScan.scan(first, new TransactionVisitor() {
+                @Override
+                public void differences(boolean value) {
+                    differences[0] = value;
+                }
+            });
+            records.finishLarge(first);
+            predecessor.charge(transactions.apply(second, differences[0]));
+        } catch (IOException e) {
+            records.reject();
+            throw records.readError(e);
+        } catch (JsonException e) {
+            throw records.reject("valid JSON (" + e.getMessage() + ")");
+        } catch (OvsdbException e) {
+            records.reject();
+            throw e;
+        }
+        recordCount++;
+        applied = chain.advance(records.header().hash());
+        recent.reset(applied);
+        index.begin(applied, records.end());
     }
 
     /** Checks a record and goes behind it. */

@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 
 /** A stretch of a file in memory that moves forward over it, for reading it in large blocks. */
 final class FileWindow {
-    private static final int BLOCK_BYTES = 1 << 20;
+    private static final int BLOCK_BYTES = LargeRecord.BLOCK_BYTES;
 
     private final FileChannel channel;
     private final long fileSize;

@@ -17,7 +17,9 @@ import java.util.concurrent.Future;
  * begins with what the reader left of the one before. Used by one thread.
  */
 final class LargeRecord implements AutoCloseable {
-    static final int BLOCK_BYTES = 1 << 20;
+    /** Less than half of the collector's smallest region, so that a block does not take whole regions. */
+    static final int BLOCK_BYTES = 384 << 10;
+    private static final int KEPT_LIMIT_BYTES = BLOCK_BYTES + BLOCK_BYTES / 4;
     /** How many blocks the hash may be behind. */
     private static final int BLOCKS = 4;
 
@@ -69,10 +71,15 @@ final class LargeRecord implements AutoCloseable {
         byte[] before = blocks[current];
         int kept = limit - from;
         int fresh = (int) Math.min(Math.max(BLOCK_BYTES, kept), end - offset);
+        if (before.length > KEPT_LIMIT_BYTES) {
+            // A long row has made it grow. Only one such block stays.
+            await(hashed[current]);
+            blocks[current] = null;
+        }
         current = (current + 1) % BLOCKS;
         await(hashed[current]);
         if (blocks[current] == null || blocks[current].length < kept + fresh) {
-            blocks[current] = new byte[Math.max(kept + fresh, BLOCK_BYTES + BLOCK_BYTES / 8)];
+            blocks[current] = new byte[Math.max(kept + fresh, KEPT_LIMIT_BYTES)];
         }
         byte[] block = blocks[current];
         System.arraycopy(before, from, block, 0, kept);

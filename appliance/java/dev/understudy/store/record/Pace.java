@@ -25,6 +25,11 @@ public final class Pace {
         return new Pace(() -> true);
     }
 
+    /** A pace that does not rest under a further condition either. */
+    public Pace orUrgent(BooleanSupplier condition) {
+        return new Pace(() -> isUrgent.getAsBoolean() || condition.getAsBoolean());
+    }
+
     /** A short step of the work is done. */
     public void step() {
         if (System.nanoTime() - workingSinceNs >= WORK_NS) {

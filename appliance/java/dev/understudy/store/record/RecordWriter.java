@@ -143,7 +143,7 @@ public final class RecordWriter {
         writer.endObject();
     }
 
-    private static void writeValues(JsonWriter writer, TableSchema table, Row row) {
+    public static void writeValues(JsonWriter writer, TableSchema table, Row row) {
         writer.beginObject();
         for (ColumnSchema column : table.columns()) {
             Datum datum = row.get(column.index());

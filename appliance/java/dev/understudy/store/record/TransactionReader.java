@@ -12,6 +12,7 @@ import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
+import java.io.IOException;
 
 /** Applies the records of transactions to a database. Used by the database's writer. */
 public final class TransactionReader {
@@ -39,16 +40,8 @@ public final class TransactionReader {
      * @throws JsonException when it is not JSON
      */
     public Changes apply(JsonReader text) {
-        reader = text;
-        start = text.position();
-        position = null;
-        dateMs = 0;
-        client = "";
-        comment = "";
-        fork = null;
-        ephemeral = null;
-        rows.use(text);
-        Transaction transaction = new Transaction(database);
+        use(text);
+        Transaction transaction = begin();
         try {
             readRecord(transaction);
         } catch (OvsdbException | JsonException e) {
@@ -56,6 +49,44 @@ public final class TransactionReader {
             throw e;
         }
         return transaction.commit();
+    }
+
+    /**
+     * The same for a record that is too long to be held as a whole, and whose hash has been checked. Its provenance is not read.
+     *
+     * @param differences what the record says about them, perhaps only at its end
+     */
+    Changes apply(LargeRecord record, boolean differences) throws IOException {
+        Transaction transaction = begin();
+        try {
+            TransactionScan.scan(record, new RowVisitor(database.schema()) {
+                @Override
+                protected void row(TableSchema table, UuidAtom uuid, JsonReader value) {
+                    use(value);
+                    readRow(transaction, table, uuid, differences);
+                }
+            });
+        } catch (OvsdbException | JsonException | IOException e) {
+            transaction.abort();
+            throw e;
+        }
+        return transaction.commit();
+    }
+
+    private void use(JsonReader text) {
+        reader = text;
+        start = text.position();
+        rows.use(text);
+    }
+
+    private Transaction begin() {
+        position = null;
+        dateMs = 0;
+        client = "";
+        comment = "";
+        fork = null;
+        ephemeral = null;
+        return new Transaction(database);
     }
 
     /** The position that the record applied last states, or null. */
@@ -168,19 +199,22 @@ public final class TransactionReader {
         }
         reader.beginObject();
         while (reader.nextMember()) {
-            UuidAtom uuid = rows.uuid();
-            Row row = database.row(table, uuid);
-            if (reader.peek() == JsonToken.NULL) {
-                reader.readNull();
-                if (row == null) {
-                    throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "transaction deletes row " + uuid + " that does not exist");
-                }
-                transaction.delete(table, uuid);
-            } else if (row == null) {
-                transaction.insert(table, uuid, rows.readNew(table));
-            } else {
-                transaction.modify(table, uuid, rows.readChanged(table, row.copyColumns(), differences));
+            readRow(transaction, table, rows.uuid(), differences);
+        }
+    }
+
+    private void readRow(Transaction transaction, TableSchema table, UuidAtom uuid, boolean differences) {
+        Row row = database.row(table, uuid);
+        if (reader.peek() == JsonToken.NULL) {
+            reader.readNull();
+            if (row == null) {
+                throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "transaction deletes row " + uuid + " that does not exist");
             }
+            transaction.delete(table, uuid);
+        } else if (row == null) {
+            transaction.insert(table, uuid, rows.readNew(table));
+        } else {
+            transaction.modify(table, uuid, rows.readChanged(table, row.copyColumns(), differences));
         }
     }
 }

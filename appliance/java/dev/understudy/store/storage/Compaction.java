@@ -37,6 +37,7 @@ final class Compaction {
     private final Path temporary;
     private final LogFile old;
     private DatabaseSnapshot snapshot;
+    private Runnable afterRows = () -> { };
     private FileChannel out;
     private long retainedAt;
     private long end;
@@ -84,7 +85,7 @@ final class Compaction {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----")));
         retainedAt = new SnapshotWriter(out, differences, EphemeralColumns.NONE)
                 .write(snapshot, tail.newestFirst(), tail.start(), comment, dateMs, guessBytes);
-        snapshot = null;
+        releaseSnapshot();
         end = retainedAt;
         for (int round = 0; round < ROUNDS_LIMIT && copy() > REST_LIMIT_BYTES; round++) {
             out.force(false);
@@ -92,6 +93,17 @@ final class Compaction {
         file.syncing().lock();
         copy();
         out.force(false);
+    }
+
+    /** Sets an action that runs once, when the snapshot has been written or the compaction has failed. */
+    void afterRows(Runnable action) {
+        afterRows = action;
+    }
+
+    private void releaseSnapshot() {
+        snapshot = null;
+        afterRows.run();
+        afterRows = () -> { };
     }
 
     /** Copies what the writer has added, and returns how much that was. */
@@ -126,6 +138,7 @@ final class Compaction {
 
     /** Ends the compaction: removes what was written unless it is in use, and lets others sync again. On the thread that called {@link #write}. */
     void abandonUnlessSwapped() throws IOException {
+        releaseSnapshot();
         try {
             if (!swapped && out != null) {
                 out.close();

@@ -49,16 +49,19 @@ public final class Compactor implements AutoCloseable {
      *
      * @param snapshot the database as it is now
      * @param dateMs the time, in ms since 1970
+     * @param release runs once, on any thread, as soon as the snapshot is not needed any more
      * @return done when the new file is in use and durable; fails with an {@link dev.understudy.data.schema.OvsdbException} when the old file
      *     stays in use, and with an {@link IllegalStateException} when a compaction is running already
      */
-    public CompletableFuture<Void> start(DatabaseSnapshot snapshot, DatabaseFile.History history, long dateMs) {
+    public CompletableFuture<Void> start(DatabaseSnapshot snapshot, DatabaseFile.History history, long dateMs, Runnable release) {
         if (running) {
+            release.run();
             return CompletableFuture.failedFuture(new IllegalStateException(file.name() + ": compaction is already in progress"));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {
             Compaction compaction = file.compact(snapshot, history, COMMENT, dateMs);
+            compaction.afterRows(release);
             running = true;
             if (writer == null) {
                 run(compaction, done);
@@ -66,7 +69,11 @@ public final class Compactor implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("storage-compact").priority(Thread.MIN_PRIORITY).start(() -> run(compaction, done));
             }
         } catch (IOException e) {
+            release.run();
             done.completeExceptionally(IoErrors.of(file.name() + ": compaction failed", e));
+        } catch (RuntimeException | Error e) {
+            release.run();
+            throw e;
         }
         return done;
     }

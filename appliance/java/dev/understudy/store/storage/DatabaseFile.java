@@ -4,6 +4,7 @@ import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
@@ -263,6 +264,12 @@ public final class DatabaseFile implements AutoCloseable {
         memory.use(past, position);
     }
 
+    /** Frees the rows and the recent transactions. Until another database is adopted or installed, nothing may be applied, appended or compacted. */
+    public void unload(Database empty) {
+        memory.recent().reset(memory.applied());
+        adopt(empty);
+    }
+
     /**
      * Brings the database back to where it was at an earlier position, if what came after is at hand. The log stays as it is.
      *
@@ -278,12 +285,12 @@ public final class DatabaseFile implements AutoCloseable {
      * @return it, of the same {@link DatabaseSchema} object, for {@link #adopt(Database, Position)}
      * @throws OvsdbException when the file does not have that position or cannot be read
      */
-    public Database stateAt(Position position) {
+    public Database stateAt(Position position, Predecessor predecessor) {
         LogView view = log.index().view();
         if (!view.holds(position)) {
             throw Truncation.unknown(name(), position, view);
         }
-        return open.stateAt(position, view.end(position.index()), log.file().channel(), memory.database().schema());
+        return open.stateAt(position, view.end(position.index()), log.file().channel(), memory.database().schema(), predecessor);
     }
 
     /** The records up to an index, which must be written. */

@@ -97,7 +97,7 @@ final class FileRewriting {
     SnapshotInstallation install(Database staged, Position position, String comment, long dateMs) {
         requireFlushed();
         beginRewriting();
-        return new SnapshotInstallation(this, open.uuids(), staged, position, comment, dateMs);
+        return new SnapshotInstallation(this, staged, position, comment, dateMs);
     }
 
     /** As {@link DatabaseFile#convert}. */
@@ -214,10 +214,6 @@ final class FileRewriting {
     /** The position after the last record. */
     Position position() {
         return log.position();
-    }
-
-    byte[] schemaText() {
-        return memory.database().schema().text();
     }
 
     void failSync(IOException e) {

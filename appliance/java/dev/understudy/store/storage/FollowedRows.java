@@ -3,7 +3,6 @@ package dev.understudy.store.storage;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
@@ -11,13 +10,11 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.record.RecordFile;
-import dev.understudy.store.record.RecordWriter;
 import dev.understudy.store.record.RowReader;
 import dev.understudy.store.record.RowVisitor;
 import dev.understudy.store.record.TransactionVisitor;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,17 +51,6 @@ final class FollowedRows {
     /** The rows of a table that are there. */
     Map<UuidAtom, Datum[]> ofTable(TableSchema table) {
         return rows.computeIfAbsent(table, key -> new HashMap<>());
-    }
-
-    /** The names of the rows that a record touches. */
-    void addNames(JsonReader record, Map<TableSchema, Set<UuidAtom>> names) {
-        RecordFile.visit(record, new RowVisitor(schema) {
-            @Override
-            protected void row(TableSchema table, UuidAtom uuid, JsonReader value) {
-                names.computeIfAbsent(table, key -> new HashSet<>()).add(uuid);
-                value.skipValue();
-            }
-        });
     }
 
     /**
@@ -111,20 +97,5 @@ final class FollowedRows {
             present.put(uuid, after);
         }
         return new RowDifference(table, uuid, before, after);
-    }
-
-    /** Writes all rows as members of a record that inserts them. */
-    void write(JsonWriter writer) {
-        for (TableSchema table : schema.tables()) {
-            Map<UuidAtom, Datum[]> present = ofTable(table);
-            if (!present.isEmpty()) {
-                writer.name(table.encodedName()).beginObject();
-                present.forEach((uuid, columns) -> {
-                    writer.uuidName(uuid.high(), uuid.low());
-                    RecordWriter.writeValues(writer, table, columns);
-                });
-                writer.endObject();
-            }
-        }
     }
 }

@@ -61,7 +61,11 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     FileReplay replay(FileOptions options) {
         try {
             FileReplay replay = new FileReplay(channel, name, options.uuids(), options.history(), options.memoryEnd(), null);
-            return replay.isOdd() ? new FileReplay(channel, name, options.uuids(), options.history()) : replay;
+            if (!replay.isOdd()) {
+                return replay;
+            }
+            replay = null; // Its rows must be garbage before they are read again.
+            return new FileReplay(channel, name, options.uuids(), options.history());
         } catch (RuntimeException e) {
             close(channel);
             throw e;
@@ -69,8 +73,8 @@ record OpenFile(String name, Path path, Disk disk, UuidSource uuids, FileLocks.H
     }
 
     /** The database as the file has it before a place, where a position is reached. */
-    Database stateAt(Position position, long end, FileChannel present, DatabaseSchema schema) {
-        FileReplay replay = new FileReplay(present, name, end, uuids, schema, Predecessor.NONE);
+    Database stateAt(Position position, long end, FileChannel present, DatabaseSchema schema, Predecessor predecessor) {
+        FileReplay replay = new FileReplay(present, name, end, uuids, schema, predecessor);
         if (replay.failure() != null) {
             throw replay.failure();
         } else if (!replay.applied().equals(position)) {

@@ -1,18 +1,13 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.Database;
-import dev.understudy.data.engine.Row;
-import dev.understudy.data.engine.UuidSource;
-import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.data.schema.TableSchema;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.disk.LogFile;
-import dev.understudy.store.record.FileReplay;
-import dev.understudy.store.record.HistoryLimits;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.record.SnapshotCheck;
 import dev.understudy.store.record.SnapshotWriter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -33,7 +28,6 @@ public final class SnapshotInstallation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("storage");
 
     private final FileRewriting file;
-    private final UuidSource uuids;
     private final Database staged;
     private final Position at;
     private final String comment;
@@ -46,9 +40,8 @@ public final class SnapshotInstallation implements AutoCloseable {
     private Path kept;
     private boolean swapped;
 
-    SnapshotInstallation(FileRewriting file, UuidSource uuids, Database staged, Position at, String comment, long dateMs) {
+    SnapshotInstallation(FileRewriting file, Database staged, Position at, String comment, long dateMs) {
         this.file = file;
-        this.uuids = uuids;
         this.staged = staged;
         this.at = at;
         this.comment = comment;
@@ -66,7 +59,7 @@ public final class SnapshotInstallation implements AutoCloseable {
             file.disk().delete(temporary);
             out = file.disk().open(temporary, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----")));
-            length = new SnapshotWriter(out).write(staged.snapshot(), List.of(), at, comment, dateMs, 1);
+            length = new SnapshotWriter(out).write(staged.snapshot(), List.of(), at, comment, dateMs, file.baseBytes());
             out.force(true);
         } catch (IOException e) {
             throw IoErrors.of(file.name() + ": cannot write the snapshot", e);
@@ -76,34 +69,14 @@ public final class SnapshotInstallation implements AutoCloseable {
     }
 
     private void verify() {
-        FileReplay replay = new FileReplay(out, temporary.toString(), uuids, HistoryLimits.NONE, Long.MAX_VALUE, staged.schema());
-        if (replay.failure() != null) {
-            throw replay.failure();
-        }
-        for (TableSchema table : staged.schema().tables()) {
-            if (!replay.applied().equals(at) || !hasSameRows(table, staged, replay.database())) {
+        try {
+            if (!SnapshotCheck.matches(out, temporary.toString(), staged, at)) {
                 throw new OvsdbException(ErrorTag.OVSDB_ERROR, temporary + ": the new copy of the database reads back differently than it was written, "
                         + "so the old file stays in use; please report this bug");
             }
+        } catch (IOException e) {
+            throw IoErrors.of(temporary + ": read error", e);
         }
-    }
-
-    static boolean hasSameRows(TableSchema table, Database written, Database read) {
-        int[] differences = {0};
-        written.forEachRow(table, row -> differences[0] += isEqual(table, row, read.row(table, row.uuid())) ? 0 : 1);
-        return differences[0] == 0 && read.rowCount(table) == written.rowCount(table);
-    }
-
-    private static boolean isEqual(TableSchema table, Row one, Row other) {
-        if (other == null) {
-            return false;
-        }
-        for (ColumnSchema column : table.columns()) {
-            if (!column.isEphemeral() && !one.get(column.index()).equals(other.get(column.index()))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**

@@ -2,17 +2,22 @@ package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.json.JsonException;
+import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.disk.LogFile;
-import dev.understudy.store.record.AppendBuffer;
 import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.LogView;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.record.RecordFile;
+import dev.understudy.store.record.RecordWriter;
+import dev.understudy.store.record.RowVisitor;
+import dev.understudy.store.record.SnapshotWriter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -20,11 +25,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +47,9 @@ public final class Truncation implements AutoCloseable {
     private static final int LINEAGE_DIGITS = 8;
     /** How many names for the records put aside are tried. */
     private static final int NAMES_LIMIT = 1000;
-    private static final int READ_BYTES = 1 << 20;
+    private static final int READ_BYTES = 256 << 10;
+    /** The size of the filter that finds the touched rows. Another row that shares a bit is saved too, which does no harm. */
+    private static final int FILTER_INDEX_BITS = 23;
     /** Stands between the number of records and the name of the database's file. */
     static final String DISCARDED = " records discarded from ";
 
@@ -80,10 +90,9 @@ public final class Truncation implements AutoCloseable {
     public Discarded save(boolean losesWrites) {
         Path directory = FilePaths.directory(file.path());
         try {
-            AppendBuffer head = head();
             Path temporary = Path.of(name(1, false) + ".tmp");
             file.disk().delete(temporary);
-            write(temporary, head);
+            write(temporary);
             Path target = take(temporary, losesWrites);
             file.disk().syncDirectory(directory);
             saved = true;
@@ -99,24 +108,19 @@ public final class Truncation implements AutoCloseable {
         return log.last().index() - end.index();
     }
 
-    private AppendBuffer head() {
-        AppendBuffer head = new AppendBuffer();
-        head.add(file.schemaText());
-        FollowedRows before = rowsBefore();
+    /** Returns its length. */
+    private long writeHead(FileChannel out) throws IOException {
+        SnapshotWriter.Rows before = rowsBefore();
         String comment = count() + DISCARDED + file.path().getFileName() + " after " + end.text() + (reason.isEmpty() ? "" : ": " + reason);
-        if (before == null) {
-            head.add(null, comment, dateMs, rows -> { });
-        } else {
-            head.add(end, comment, dateMs, before::write);
-        }
-        return head;
+        return new SnapshotWriter(out).write(memory.schema(), before == null ? (text, afterRow) -> { } : before, before == null ? null : end, comment, dateMs,
+                bytes());
     }
 
     /**
      * The rows that the records touch, as they were before: without them, a record that holds differences means nothing. Null when the records do not fit the
      * database: then they are kept for people, and not to be repeated.
      */
-    private FollowedRows rowsBefore() {
+    private SnapshotWriter.Rows rowsBefore() {
         try {
             return followToEnd();
         } catch (OvsdbException | JsonException e) {
@@ -126,13 +130,54 @@ public final class Truncation implements AutoCloseable {
         }
     }
 
-    private FollowedRows followToEnd() {
-        FollowedRows rows = new FollowedRows(memory.schema());
-        Map<TableSchema, Set<UuidAtom>> names = new HashMap<>();
-        forEachRecord(end.index(), log.last().index(), record -> rows.addNames(record.reader(), names));
-        FollowedRows before = FollowedRows.of(memory, names);
-        forEachRecord(applied.index(), end.index(), record -> before.follow(record.reader(), names));
-        return before;
+    /** The rows come straight from the snapshot, except for those that records between it and the cut have changed. */
+    private SnapshotWriter.Rows followToEnd() {
+        BitSet touched = new BitSet();
+        forEachName(end.index(), log.last().index(), (table, uuid) -> touched.set(bit(uuid)));
+        Map<TableSchema, Set<UuidAtom>> outdated = new HashMap<>();
+        forEachName(applied.index(), end.index(), (table, uuid) -> {
+            if (touched.get(bit(uuid))) {
+                outdated.computeIfAbsent(table, key -> new HashSet<>()).add(uuid);
+            }
+        });
+        FollowedRows followed = FollowedRows.of(memory, outdated);
+        forEachRecord(applied.index(), end.index(), record -> followed.follow(record.reader(), outdated));
+        return (text, afterRow) -> memory.tables().forEach(table -> {
+            Set<UuidAtom> skipped = outdated.getOrDefault(table.schema(), Set.of());
+            boolean[] isOpen = new boolean[1];
+            BiConsumer<UuidAtom, Datum[]> writer = (uuid, columns) -> {
+                if (!isOpen[0]) {
+                    text.name(table.schema().encodedName()).beginObject();
+                    isOpen[0] = true;
+                }
+                text.uuidName(uuid.high(), uuid.low());
+                RecordWriter.writeValues(text, table.schema(), columns);
+                afterRow.run();
+            };
+            table.forEach(row -> {
+                if (touched.get(bit(row.uuid())) && !skipped.contains(row.uuid())) {
+                    writer.accept(row.uuid(), row.copyColumns());
+                }
+            });
+            followed.ofTable(table.schema()).forEach(writer);
+            if (isOpen[0]) {
+                text.endObject();
+            }
+        });
+    }
+
+    private static int bit(UuidAtom row) {
+        return (int) ((row.high() * 31 + row.low()) * 0x9E3779B97F4A7C15L >>> Long.SIZE - FILTER_INDEX_BITS);
+    }
+
+    private void forEachName(long after, long upTo, BiConsumer<TableSchema, UuidAtom> consumer) {
+        forEachRecord(after, upTo, record -> RecordFile.visit(record.reader(), new RowVisitor(memory.schema()) {
+            @Override
+            protected void row(TableSchema table, UuidAtom uuid, JsonReader value) {
+                consumer.accept(table, uuid);
+                value.skipValue();
+            }
+        }));
     }
 
     private void forEachRecord(long after, long upTo, Consumer<LogRecord> consumer) {
@@ -151,11 +196,10 @@ public final class Truncation implements AutoCloseable {
         return KeptFiles.discarded(file.path(), records, attempt, isLost);
     }
 
-    private void write(Path temporary, AppendBuffer head) throws IOException {
+    private void write(Path temporary) throws IOException {
         try (FileChannel out = file.disk().open(temporary, EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))) {
-            new LogFile(file.disk(), temporary, out, 0, null).write(head.bytes(), head.length());
-            LogFile.transfer(file.log().channel(), start(), bytes(), out, head.length());
+            LogFile.transfer(file.log().channel(), start(), bytes(), out, writeHead(out));
             out.force(true);
         } catch (IOException e) {
             file.disk().delete(temporary);

@@ -123,7 +123,7 @@ class CopyRewritingTest {
         Position at = new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.install(at, contents(schema.join(), 3, 4), false);
+            side.copy.install(at, predecessor -> contents(schema.join(), 3, 4), false);
             side.expect("installed 1000");
             JsonNode update = watching.notification(TestServer.PATIENCE).get("params");
             assertEquals(at.id().toString(), update.get(1).asText());
@@ -162,7 +162,7 @@ class CopyRewritingTest {
         DatabaseSchema other = SchemaReader.read(CONVERTED.getBytes(StandardCharsets.UTF_8));
         try (JsonRpcClient watching = side.server.connect()) {
             watch(watching);
-            side.copy.install(new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2)), contents(other, 9), false);
+            side.copy.install(new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2)), predecessor -> contents(other, 9), false);
             side.expect("installed 1000");
             assertEquals("monitor_canceled", watching.notification(TestServer.PATIENCE).get("method").asText());
             assertEquals("2.0.0", watching.call("get_schema", Json.of("['T']")).expectResult().get("version").asText());

@@ -1,6 +1,8 @@
 package dev.understudy.pair.peering;
 
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
@@ -14,7 +16,9 @@ import dev.understudy.store.record.HashChain;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.Spool;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -37,6 +41,9 @@ final class MemoryCopy implements LocalCopy {
     /** Whether nothing can be saved. */
     volatile boolean isFull;
     volatile boolean isUnreadable;
+    /** Of the last snapshot that was held. */
+    volatile boolean isHeld;
+    volatile Runnable hurry;
 
     MemoryCopy(Position start, Database database, Executor disk) {
         this.first = start;
@@ -140,12 +147,24 @@ final class MemoryCopy implements LocalCopy {
     }
 
     @Override
-    public synchronized void install(Position at, Database contents, boolean losesWrites) {
+    public synchronized void install(Position at, Contents contents, boolean losesWrites) {
         first = at;
         records.clear();
-        database = contents;
+        database = contents.load(Predecessor.NONE);
         installed++;
         disk.execute(() -> events.installed(at));
+    }
+
+    @Override
+    public Runnable hold(DatabaseSnapshot snapshot, Runnable hurrying) {
+        isHeld = true;
+        hurry = hurrying;
+        return () -> isHeld = false;
+    }
+
+    @Override
+    public Spool newSpool() {
+        return new Spool(Path.of(System.getProperty("java.io.tmpdir"), "copy-" + ProcessHandle.current().pid()));
     }
 
     @Override

@@ -14,7 +14,9 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.storage.Spool;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -58,8 +60,13 @@ final class SimulatedCopy implements LocalCopy, RegisterStore {
     }
 
     @Override
-    public void install(Position at, Database contents, boolean losesWrites) {
+    public void install(Position at, Contents contents, boolean losesWrites) {
         effects.accept(new Effect.Install(at, "contents", losesWrites));
+    }
+
+    @Override
+    public Spool newSpool() {
+        return new Spool(Path.of(System.getProperty("java.io.tmpdir"), "copy-" + ProcessHandle.current().pid()));
     }
 
     @Override

@@ -122,7 +122,7 @@ class LargeRecordTest {
     void aBlockMayEndAtEachByteOfALongRow() throws IOException {
         String beginning = ",\"00000000-0000-0000-1111-000000000000\":{\"name\":\"";
         String end = "\",\"map\":[\"map\",[[\"k\\\"é\",\"v\"]]],\"flag\":true,\"number\":-12345}}}";
-        int untilEndOfBlock = 2 * LargeRecord.BLOCK_BYTES - FIRST_ROWS.length() - beginning.length();
+        int untilEndOfBlock = LargeRecord.BLOCK_BYTES - FIRST_ROWS.length() % LargeRecord.BLOCK_BYTES - beginning.length();
         String expected = Contents.of(withRows(beginning + "x" + end).database());
         for (int inBlock = 0; inBlock <= end.length(); inBlock++) {
             String name = "x".repeat(untilEndOfBlock - inBlock);

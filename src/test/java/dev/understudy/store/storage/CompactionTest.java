@@ -60,7 +60,7 @@ class CompactionTest {
     private static void compact(Stage stage, History history) throws Exception {
         Writer writer = new Writer();
         try (Compactor compactor = new Compactor(stage.file(), writer.tasks::add, System::nanoTime)) {
-            CompletableFuture<Void> done = compactor.start(stage.database().snapshot(), history, 1);
+            CompletableFuture<Void> done = compactor.start(stage.database().snapshot(), history, 1, () -> { });
             while (!done.isDone()) {
                 writer.runTasks();
                 Thread.onSpinWait();
@@ -142,8 +142,8 @@ class CompactionTest {
             Compactor compactor = new Compactor(stage.file(), writer.tasks::add, System::nanoTime);
             for (int round = 0; round < 6; round++) {
                 CompletableFuture<Void> done =
-                        compactor.start(stage.database().snapshot(), round % 2 == 0 ? History.KEPT : History.DROPPED, 1);
-                assertTrue(compactor.start(stage.database().snapshot(), History.KEPT, 1).isCompletedExceptionally(), "one at a time");
+                        compactor.start(stage.database().snapshot(), round % 2 == 0 ? History.KEPT : History.DROPPED, 1, () -> { });
+                assertTrue(compactor.start(stage.database().snapshot(), History.KEPT, 1, () -> { }).isCompletedExceptionally(), "one at a time");
                 while (!done.isDone()) {
                     stage.play(5);
                     syncer.sync(failure -> assertNull(failure));
@@ -267,7 +267,7 @@ class CompactionTest {
             stage.play(10);
             Writer idle = new Writer();
             try (Compactor compactor = new Compactor(stage.file(), idle.tasks::add, System::nanoTime)) {
-                done = compactor.start(stage.database().snapshot(), History.KEPT, 1);
+                done = compactor.start(stage.database().snapshot(), History.KEPT, 1, () -> { });
             }
             assertThrows(ExecutionException.class, done::get);
             idle.runTasks();

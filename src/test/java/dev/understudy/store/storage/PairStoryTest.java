@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.store.record.LogRecord;
 import dev.understudy.store.record.LogView;
 import dev.understudy.store.record.Position;
@@ -114,7 +115,7 @@ class PairStoryTest {
 
         private void copy() {
             Position at = active.file().position();
-            backup.file().beginInstall(active.file().stateAt(at), at, "", 1).run();
+            backup.file().beginInstall(active.file().stateAt(at, Predecessor.NONE), at, "", 1).run();
             backup = reopened(backup, backupPath, Long.MAX_VALUE);
         }
 
@@ -154,7 +155,7 @@ class PairStoryTest {
                 return;
             }
             if (random.nextBoolean() || active.file().recede(end) == null) {
-                Database past = active.file().stateAt(end);
+                Database past = active.file().stateAt(end, Predecessor.NONE);
                 active.file().adopt(past, end);
             }
             if (log.last().index() > end.index()) {

@@ -12,7 +12,6 @@ import dev.understudy.data.engine.Conversion;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.disk.FilePaths;
@@ -20,11 +19,15 @@ import dev.understudy.store.record.Contents;
 import dev.understudy.store.record.LogView;
 import dev.understudy.store.record.Position;
 import dev.understudy.store.record.RandomStory;
+import dev.understudy.store.record.SnapshotCheck;
+import dev.understudy.store.record.SnapshotWriter;
 import dev.understudy.support.Seed;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -92,13 +95,20 @@ class SnapshotInstallationTest {
     }
 
     @Test
-    void theCheckOfTheNewFileNoticesMissingAndExtraRows() {
+    void theCheckOfTheNewFileNoticesMissingAndExtraRows() throws IOException {
         Database full = staged(SEED);
         Database empty = RandomStory.empty(SEED);
-        TableSchema table = full.schema().tables().stream().filter(each -> full.rowCount(each) > 0).findFirst().orElseThrow();
-        assertTrue(SnapshotInstallation.hasSameRows(table, full, full));
-        assertFalse(SnapshotInstallation.hasSameRows(table, full, empty));
-        assertFalse(SnapshotInstallation.hasSameRows(table, empty, full));
+        assertTrue(readsBackAs(full, full, AT));
+        assertFalse(readsBackAs(full, empty, AT));
+        assertFalse(readsBackAs(empty, full, AT));
+        assertFalse(readsBackAs(full, full, new Position(AT.lineage(), AT.index() + 1, AT.id())));
+    }
+
+    private boolean readsBackAs(Database written, Database expected, Position position) throws IOException {
+        try (FileChannel channel = FileChannel.open(Files.createTempFile(directory, "check", ".db"), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            new SnapshotWriter(channel).write(written.snapshot(), List.of(), AT, "", 1, 1);
+            return SnapshotCheck.matches(channel, "check", expected, position);
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseReplacement;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.disk.FaultyDisk;
 import dev.understudy.store.disk.FileLocks;
@@ -121,7 +122,7 @@ class TruncationTest {
             for (int i = 59; i >= 0; i -= 7) {
                 Changes back = stage.file().recede(positions.get(i));
                 if (back == null) {
-                    Database past = stage.file().stateAt(positions.get(i));
+                    Database past = stage.file().stateAt(positions.get(i), Predecessor.NONE);
                     DatabaseReplacement.ready(stage.database().snapshot(), past);
                     stage.file().adopt(past, positions.get(i));
                 }
@@ -150,13 +151,13 @@ class TruncationTest {
         DatabaseFile file = DatabaseFile.open(path, FileOptions.readWrite(new FileLocks(), HistoryLimits.NONE, () -> 1));
         try (file) {
             assertNull(file.recede(middle));
-            Database past = file.stateAt(middle);
+            Database past = file.stateAt(middle, Predecessor.NONE);
             assertEquals(contents, Contents.of(past));
             Changes back = DatabaseReplacement.ready(file.database().snapshot(), past);
             assertTrue(back.isPersistent());
             file.adopt(past, middle);
             assertEquals(middle, file.applied());
-            assertThrows(OvsdbException.class, () -> file.stateAt(new Position(middle.lineage(), 5, middle.id())));
+            assertThrows(OvsdbException.class, () -> file.stateAt(new Position(middle.lineage(), 5, middle.id()), Predecessor.NONE));
             file.beginCut(middle, "", 1).run();
             assertEquals(middle, file.position());
         }

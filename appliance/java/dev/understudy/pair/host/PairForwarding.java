@@ -166,9 +166,14 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
         return host.served();
     }
 
-    /** Escaping can double a message, and the other server may have less memory to spare than this one. */
     @Override
     public long limitBytes() {
+        return LIMIT_BYTES;
+    }
+
+    /** Escaping can double a message, and the other server may have less memory to spare than this one. */
+    @Override
+    public long memoryLimitBytes() {
         return Math.min(LIMIT_BYTES, budget().singleLimitBytes() / 4);
     }
 

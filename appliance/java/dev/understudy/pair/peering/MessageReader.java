@@ -170,6 +170,13 @@ final class MessageReader {
         return stringHere();
     }
 
+    byte[] utf8() {
+        next();
+        require(reader.peek() == JsonToken.STRING, "string expected");
+        reader.readStringSpan();
+        return reader.spanUtf8();
+    }
+
     private String stringHere() {
         require(reader.peek() == JsonToken.STRING, "string expected");
         return reader.readString();

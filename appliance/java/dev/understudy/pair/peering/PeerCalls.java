@@ -2,7 +2,6 @@ package dev.understudy.pair.peering;
 
 import dev.understudy.net.wire.JsonRpcMessage;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +46,7 @@ final class PeerCalls {
         MessageReader reader = new MessageReader(message);
         String database = reader.database();
         long number = reader.number();
-        byte[] text = reader.string().getBytes(StandardCharsets.UTF_8);
+        byte[] text = reader.utf8();
         if (message.method().equals(PeerMethod.RETURN)) {
             Optional.ofNullable(open.get(number)).ifPresent(text.length == 0 ? this::fail : answer -> answer.complete(text));
         } else if (isTrusted(database)) {
@@ -65,7 +64,7 @@ final class PeerCalls {
     }
 
     private void send(String method, String database, long number, byte[] text) {
-        link.send(method, out -> out.value(database).value(number).value(new String(text, StandardCharsets.UTF_8)));
+        link.send(method, out -> out.value(database).value(number).utf8(text, false));
     }
 
     private void fail(CompletableFuture<byte[]> answer) {

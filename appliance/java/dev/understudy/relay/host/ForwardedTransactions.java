@@ -11,11 +11,11 @@ import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.FairQueue;
 import dev.understudy.serve.transact.PendingTransaction;
 import dev.understudy.serve.transact.UnansweredTransactions;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -35,14 +35,17 @@ final class ForwardedTransactions {
     private final FairQueue<PendingTransaction> unsent = new FairQueue<>();
     private final UnansweredTransactions unanswered = new UnansweredTransactions();
     /** By the id of the request whose reply shows that the source has done that work. */
-    private final Map<Long, Long> costsNs = new HashMap<>();
+    private final Map<Long, Cost> costs = new HashMap<>();
     private long unansweredNs;
+    private long unansweredBytes;
     /** Where to send, or null while no source is followed. */
     private volatile Connection source;
     private long lostAtMs = Long.MIN_VALUE;
     /** The client that was last named to the source. */
     private String origin = "";
     private Principal principal = Principal.ADMINISTRATOR;
+
+    private record Cost(long durationNs, long bytes) {}
 
     ForwardedTransactions(LongSupplier requestIds, LongSupplier clockMs) {
         this.requestIds = requestIds;
@@ -63,8 +66,9 @@ final class ForwardedTransactions {
         send();
     }
 
+    /** Requests that the source has not read count against its connection, so their length is limited too. */
     private void send() {
-        while (source != null && unansweredNs < WINDOW_NS && unsent.size() > 0) {
+        while (source != null && unansweredNs < WINDOW_NS && unansweredBytes < source.account().budget().windowBytes() && unsent.size() > 0) {
             send(requestIds.getAsLong(), takeUnsent());
         }
     }
@@ -87,10 +91,11 @@ final class ForwardedTransactions {
         JsonRpcWriter.beginRequest(writer, id, "transact");
         writer.raw(request.text(), request.paramsFrom(), request.paramsTo());
         JsonRpcWriter.endRequest(writer);
-        source.send(writer.toByteArray());
+        source.send(ByteBuffer.wrap(writer.array(), 0, writer.length()));
         unanswered.add(id, transaction);
         unansweredNs += transaction.costNs();
-        costsNs.put(transaction.isBlocked() ? sendEmptyBehind(transaction) : id, transaction.costNs());
+        unansweredBytes += request.text().length;
+        costs.put(transaction.isBlocked() ? sendEmptyBehind(transaction) : id, new Cost(transaction.costNs(), request.text().length));
     }
 
     /** The source applies a client's role again, because the transaction may match rows there that this copy lacks. */
@@ -154,7 +159,8 @@ final class ForwardedTransactions {
     synchronized List<PendingTransaction> end() {
         source = null;
         unansweredNs = 0;
-        costsNs.clear();
+        unansweredBytes = 0;
+        costs.clear();
         lostAtMs = clockMs.getAsLong();
         takeAllUnsent().forEach(this::forward);
         return unanswered.takeAll();
@@ -171,7 +177,11 @@ final class ForwardedTransactions {
     /** Takes out the transaction that was sent under an id; null when there is none any more. */
     synchronized PendingTransaction take(long id) {
         PendingTransaction transaction = unanswered.take(id);
-        unansweredNs -= Objects.requireNonNullElse(costsNs.remove(id), 0L);
+        Cost cost = costs.remove(id);
+        if (cost != null) {
+            unansweredNs -= cost.durationNs();
+            unansweredBytes -= cost.bytes();
+        }
         send();
         return transaction;
     }

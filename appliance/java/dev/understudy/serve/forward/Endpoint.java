@@ -32,9 +32,14 @@ public interface Endpoint {
 
     ServedDatabase served();
 
-    /** The length of the longest request or reply that a message may carry. */
+    /** The length of the longest request or reply that a message may carry, with any heap. */
     default long limitBytes() {
         return Long.MAX_VALUE;
+    }
+
+    /** The same with this server's heap, as it is used now. */
+    default long memoryLimitBytes() {
+        return limitBytes();
     }
 
     default void transact(PendingTransaction transaction) {

@@ -30,10 +30,15 @@ public final class IncomingTransactions {
     /** A member of release 1.0.0 with another first database never reports here. Its asserts fail after so many repeats, which take a few seconds. */
     private static final int UNREPORTED_LIMIT_REPEATS = 300;
 
+    /** An answer exists several times on its way, above all in a cluster's log. */
+    private static final int ANSWER_COPIES = 4;
+
     private final Endpoint self;
     private final Leadership leadership;
     /** How many answers their members have yet to acknowledge. */
     private final AtomicInteger undelivered = new AtomicInteger();
+    /** The memory of those answers. */
+    private final Account answers;
     private final Map<String, Origin> origins = new HashMap<>();
 
     /** This server as a leader. Called on the writer. */
@@ -98,6 +103,7 @@ public final class IncomingTransactions {
     public IncomingTransactions(Endpoint self, Leadership leadership) {
         this.self = self;
         this.leadership = leadership;
+        this.answers = self.budget().open();
     }
 
     /** Another member's client. */
@@ -158,19 +164,28 @@ public final class IncomingTransactions {
             return identity.principal();
         }
 
+        /** Results that are not much longer than their request always fit, so only a "select" is refused. */
+        @Override
+        public long answerLimitBytes(PendingTransaction transaction) {
+            long roomBytes = (self.budget().partBytes() - answers.bytes()) / ANSWER_COPIES;
+            return Math.max(Math.min(roomBytes, self.memoryLimitBytes()), 2 * transaction.heldBytes() + WireLimits.THROTTLED_BYTES);
+        }
+
         @Override
         public void answer(PendingTransaction transaction, byte[] text, int from, int to) {
-            boolean isTooLong = to - from > self.limitBytes();
-            finish(transaction, mustRepeat ? ForwardedBatch.REPEAT : isTooLong ? ForwardedBatch.UNKNOWN : Arrays.copyOfRange(text, from, to));
+            finish(transaction, mustRepeat ? ForwardedBatch.REPEAT : Arrays.copyOfRange(text, from, to));
         }
 
         private void finish(PendingTransaction transaction, byte[] message) {
             boolean hasChanged = transaction.fate() == PendingTransaction.Fate.CHANGED;
+            answers.add(Use.REPLIES, message.length);
             self.run(() -> {
+                answers.add(Use.REPLIES, -message.length);
                 if (origin.close(serial) != null && !(hasChanged && leadership.logsAnswers())) {
                     JsonWriter text = new JsonWriter(message.length + 64).beginObject().name(ForwardMessage.ANSWERS).beginArray();
                     text.beginArray().value(serial).value(leadership.shown()).raw(message).endArray().endArray().endObject();
                     undelivered.incrementAndGet();
+                    answers.add(Use.REPLIES, text.length());
                     send(origin, text.toByteArray(), leadership.leading());
                 }
             });
@@ -209,10 +224,13 @@ public final class IncomingTransactions {
             self.ask(origin.member, answer).whenComplete((_, failure) -> {
                 if (failure == null) {
                     undelivered.decrementAndGet();
+                    answers.add(Use.REPLIES, -answer.length);
                 } else {
                     self.later(() -> send(origin, answer, term));
                 }
             });
+        } else {
+            answers.add(Use.REPLIES, -answer.length);
         }
     }
 
@@ -267,8 +285,9 @@ public final class IncomingTransactions {
         mark.ifPresent(lock -> transaction.setOrigin(lock.substring(ForwardedBatch.ORIGIN_MARK.length())));
         origin.open.put(origin.last, transaction);
         lane.account().add(Use.REQUESTS, transaction.heldBytes());
-        // This server cannot disconnect the client. Its member limits all of its transactions but those that block.
-        if (budget.spareBytes() < 0 && lane.account().bytes() > WireLimits.THROTTLED_BYTES && OperationSurvey.mayBlock(request.params())) {
+        // This server cannot disconnect the client. Each member limits what it sends, but not the transactions that block, and not the sum.
+        if (lane.account().bytes() > WireLimits.THROTTLED_BYTES
+                && (budget.freeBytes() < 0 || budget.spareBytes() < 0 && OperationSurvey.mayBlock(request.params()))) {
             transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED,
                     "the active server or leader has too little memory for more waiting transactions; retry later"));
         } else {

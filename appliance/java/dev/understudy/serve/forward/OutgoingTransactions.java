@@ -1,10 +1,15 @@
 package dev.understudy.serve.forward;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.serve.access.Principal;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.PendingTransaction;
@@ -13,6 +18,9 @@ import dev.understudy.serve.transact.UnansweredTransactions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +32,12 @@ import org.slf4j.LoggerFactory;
 public final class OutgoingTransactions implements Execution.Elsewhere {
     /** A message to the leader that is longer takes no further transaction. */
     private static final int MESSAGE_BYTES = 512 << 10;
+    /** A longer request travels alone, and only when both servers have room for it. */
+    static final int LONG_BYTES = 128 << 10;
+    /** A message exists so many times while it is encoded, escaped and sent. */
+    private static final int MESSAGE_COPIES = 4;
+    /** Enough for what usually surrounds a request in a message. */
+    private static final int ENVELOPE_BYTES = 1024;
     private static final Logger LOG = LoggerFactory.getLogger("failover");
     private static final RateLimit LOG_LIMIT = new RateLimit(5, 5);
 
@@ -79,8 +93,18 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
             // It was still queued when this server lost the lead. Its own member sends it to the next leader; a second sender would have it applied twice.
             return;
         }
-        add(transaction);
-        send();
+        long lengthBytes = transaction.request().text().length;
+        if (lengthBytes > self.memoryLimitBytes()) {
+            refuse(transaction, "the transaction has " + lengthBytes + " bytes, but this server has the memory to forward only " + self.memoryLimitBytes()
+                    + "; split it, send it to the active server, or give the servers " + MemoryBudget.LARGER_HEAP);
+        } else {
+            add(transaction);
+            send();
+        }
+    }
+
+    private static void refuse(PendingTransaction transaction, String reason) {
+        transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, reason));
     }
 
     private void add(PendingTransaction transaction) {
@@ -186,28 +210,69 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
         isBusy = true;
         long thisAttempt = ++attempt;
         String leader = route.leader();
-        if (leader == null) {
+        Map.Entry<Long, PendingTransaction> next = pending.after(sent).firstEntry();
+        if (leader == null || isLong(next.getValue()) && !fitsWindow(next.getValue())) {
             self.later(() -> retry(thisAttempt));
-            return;
+        } else if (isLong(next.getValue())) {
+            sendLong(leader, next.getKey(), next.getValue(), thisAttempt);
+        } else {
+            send(leader, shortOnes(), thisAttempt);
         }
-        long term = route.term();
-        JsonWriter message = new JsonWriter(1024).beginObject().name(ForwardMessage.TRANSACTIONS).beginObject();
-        message.name("from").value(self.id()).name("origin").value(self.origin()).name("term").value(term).name("all").beginArray();
-        long last = sent;
-        for (Map.Entry<Long, PendingTransaction> one : pending.after(sent).entrySet()) {
-            if (message.length() < MESSAGE_BYTES) {
-                last = one.getKey();
-                write(message, last, one.getValue());
+    }
+
+    private static boolean isLong(PendingTransaction transaction) {
+        return transaction.request().text().length > LONG_BYTES;
+    }
+
+    /** The leader holds each request until it answers. Those that may block do not count, because they may be waiting for this one. */
+    private boolean fitsWindow(PendingTransaction next) {
+        long sentBytes = pending.upTo(sent).stream().filter(one -> isLong(one) && !one.isBlocked()).mapToLong(PendingTransaction::heldBytes).sum();
+        return sentBytes == 0 || sentBytes + next.heldBytes() <= self.budget().partBytes() / 2;
+    }
+
+    /** The next transactions, as many as go into one message. */
+    private SortedMap<Long, PendingTransaction> shortOnes() {
+        NavigableMap<Long, PendingTransaction> unsent = pending.after(sent);
+        long roomBytes = Math.min(MESSAGE_BYTES, self.budget().windowBytes());
+        for (Map.Entry<Long, PendingTransaction> one : unsent.entrySet()) {
+            if (roomBytes < 0 || isLong(one.getValue())) {
+                return unsent.headMap(one.getKey());
+            }
+            roomBytes -= one.getValue().request().text().length;
+        }
+        return unsent;
+    }
+
+    private void sendLong(String leader, long serial, PendingTransaction transaction, long thisAttempt) {
+        Reservation copies = self.budget().reserve("forwarding the transaction");
+        try {
+            copies.grow(MESSAGE_COPIES * transaction.heldBytes());
+        } catch (NoRoomException e) {
+            // If the leader may have it, a refusal could be wrong. There was room for the first attempt.
+            if (serial > told) {
+                refuse(pending.take(serial), e.getMessage());
+                self.run(() -> sendAgain(thisAttempt));
+                return;
             }
         }
-        long sentNow = last;
+        send(leader, pending.after(sent).headMap(serial, true), thisAttempt).whenComplete((_, _) -> copies.close());
+    }
+
+    /** The result completes when the message is not needed any more. */
+    private CompletableFuture<?> send(String leader, SortedMap<Long, PendingTransaction> transactions, long thisAttempt) {
+        long term = route.term();
+        long last = transactions.lastKey();
+        JsonWriter message = new JsonWriter(transactions.firstEntry().getValue().request().text().length + ENVELOPE_BYTES);
+        message.beginObject().name(ForwardMessage.TRANSACTIONS).beginObject();
+        message.name("from").value(self.id()).name("origin").value(self.origin()).name("term").value(term).name("all").beginArray();
+        transactions.forEach((serial, transaction) -> write(message, serial, transaction));
         told = Math.max(told, last);
         route.sending();
         message.endArray().endObject().name(ForwardedBatch.REPEATS).value(1).endObject();
-        self.ask(leader, message.toByteArray()).whenComplete((answer, failure) -> self.run(() -> {
+        return self.ask(leader, message.toByteArray()).whenComplete((answer, failure) -> self.run(() -> {
             boolean isTaken = failure == null && answer.length > 0 && answer[0] == ForwardMessage.YES[0];
             if (isTaken && term == route.term()) {
-                sent = Math.max(sent, sentNow);
+                sent = Math.max(sent, last);
                 sendAgain(thisAttempt);
             } else {
                 self.later(() -> retry(thisAttempt));

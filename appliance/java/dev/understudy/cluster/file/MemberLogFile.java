@@ -1,5 +1,6 @@
 package dev.understudy.cluster.file;
 
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
@@ -283,11 +284,11 @@ public final class MemberLogFile implements Closeable {
      *
      * @param served the schema of the database that this one replaces, or null; it is reused if it is the same
      */
-    public LoggedDatabase load(UuidSource uuids, DatabaseSchema served) throws IOException {
+    public LoggedDatabase load(UuidSource uuids, DatabaseSchema served, Predecessor predecessor) throws IOException {
         try {
             DatabaseSchema schema = SchemaReader.read(new JsonReader(snapshot.layout().schema(file.channel())));
             CompactFile.Contents contents = snapshot.layout().load(file.channel(),
-                    served != null && Arrays.equals(schema.text(), served.text()) ? served : schema, uuids);
+                    served != null && Arrays.equals(schema.text(), served.text()) ? served : schema, uuids, predecessor);
             return new LoggedDatabase(contents.database(), contents.ephemeral(), snapshot.layout().position());
         } catch (JsonException e) {
             throw new DamagedFileException(path(), "is damaged: its snapshot is not JSON: " + e.getMessage());

@@ -54,6 +54,8 @@ final class ClusterAvailability implements AutoCloseable {
     private volatile long ledAtMs;
     /** Whether the copy is known to be wrong. */
     private volatile boolean isAbandoned;
+    /** Whether the contents were dropped, and their replacement is still being loaded. Used on the writer. */
+    private boolean lacksContents;
     private final ClusterRoleHistory history = new ClusterRoleHistory();
     /** The term in which somebody led last, and who. */
     private volatile Epoch epoch = Epoch.NONE;
@@ -114,11 +116,17 @@ final class ClusterAvailability implements AutoCloseable {
     }
 
     /** Stops serving the database until a leader has brought it up to date again. */
-    void withdraw() {
+    void withdraw(String reason) {
         if (available.isDone()) {
             available = new CompletableFuture<>();
-            owner.dismissClients("this server is repairing its copy of database " + self.database() + " from the cluster leader");
+            owner.dismissClients(reason);
         }
+    }
+
+    /** The same, and at least until the copy has {@link #passed} an entry again. On the writer. */
+    void withdrawContents(String reason) {
+        lacksContents = true;
+        withdraw(reason);
     }
 
     /** Looks soon, on the timer's thread. If clients are being served, their writes go first. */
@@ -195,7 +203,7 @@ final class ClusterAvailability implements AutoCloseable {
 
     /** This server has all that was committed before it started. */
     void becomeAvailable() {
-        if (available.complete(null)) {
+        if (!lacksContents && available.complete(null)) {
             connected = true;
             tellConnected();
             owner.becameAvailable(writer.served());
@@ -218,6 +226,7 @@ final class ClusterAvailability implements AutoCloseable {
     /** This server's copy has come to an entry of the log. Clients that get no data are told soon, and of several entries at once. */
     void passed(long entry) {
         index = entry;
+        lacksContents = false;
         if (isTelling.compareAndSet(false, true)) {
             schedule(() -> {
                 isTelling.set(false);

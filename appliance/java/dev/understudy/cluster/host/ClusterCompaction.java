@@ -182,6 +182,12 @@ final class ClusterCompaction {
         }
     }
 
+    /** Hurries a compaction that is under way. The result completes when that has let go of its rows. */
+    CompletableFuture<?> hurry() {
+        isUrgent = true;
+        return running == null ? CompletableFuture.completedFuture(null) : running.handle((_, _) -> null);
+    }
+
     private boolean isLogNeeded() {
         Member member = supervisor.member();
         return member != null && member.isLogNeeded();

@@ -1,5 +1,8 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Reservation;
+import dev.understudy.base.memory.Use;
 import dev.understudy.cluster.file.ClusterFile;
 import dev.understudy.cluster.file.MemberDirectory;
 import dev.understudy.cluster.file.MemberLogFile;
@@ -15,6 +18,8 @@ import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseReplacement;
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Footprint;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.monitor.ChangeDigest;
@@ -58,8 +63,10 @@ import org.slf4j.LoggerFactory;
 final class ClusterHost implements LogListener, AutoCloseable {
     /** How long another member may take to lead. */
     static final int TRANSFER_LIMIT_MS = 3_000;
-    /** How much of the log may wait for the writer, in bytes. */
+    /** How much of the log may wait for the writer, with a large heap. */
     private static final int WAITING_LIMIT_BYTES = 16 << 20;
+    /** How long a load waits for a compaction to let go of the contents that it has dropped. */
+    private static final int COMPACTION_LIMIT_SECONDS = 60;
     /** An entry longer than this is not applied on the thread that brings it. */
     private static final int LONG_ENTRY_BYTES = 64 << 10;
     /** How long a close waits for the transaction that is being executed. */
@@ -87,7 +94,9 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private final ClusterCompaction compaction;
     private final ClusterStateMachine copy;
     private final ClusterConversion conversion;
-    private final Semaphore waiting = new Semaphore(WAITING_LIMIT_BYTES);
+    private final int waitingLimitBytes;
+    private final Semaphore waiting;
+    private final Account waitingEntries;
     private volatile BacklogThreshold backlogThreshold = BacklogThreshold.DEFAULT;
     /** Whether the contents are known; used by the thread that tells of the log. */
     private boolean isLoaded;
@@ -109,6 +118,9 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.self = new ClusterIdentity(file, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()).toString());
         this.execution = means.execution().apply(self.database());
         this.writer = new ClusterWriter(execution);
+        this.waitingLimitBytes = Math.clamp(execution.budget().partMinBytes() / 4, 1, WAITING_LIMIT_BYTES);
+        this.waiting = new Semaphore(waitingLimitBytes);
+        this.waitingEntries = execution.budget().open();
         this.supervisor = new MemberSupervisor(directory(), new SupervisorOwner());
         this.electionTimer = new ElectionTimer(file, supervisor, means.background());
         this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
@@ -121,9 +133,14 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.copy = new ClusterStateMachine(new CopyOwner(), writer, progress, new Proposals(supervisor::member, this::proposeLater), compaction, outgoing,
                 incoming);
         this.conversion = new ClusterConversion(self, writer, progress, copy, supervisor);
+        LoggedDatabase place = placeholder();
+        copy.begin(place, 0, 0);
+        install(place.database(), UuidAtom.ZERO);
+    }
+
+    private LoggedDatabase placeholder() {
         Database place = new Database(ServedDatabase.placeFor(self.database()), uuids);
-        copy.begin(new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO)), 0, 0);
-        install(place, UuidAtom.ZERO);
+        return new LoggedDatabase(place, EphemeralColumns.NONE, new Position(UuidAtom.ZERO, 0, UuidAtom.ZERO));
     }
 
     /**
@@ -280,23 +297,45 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public void restored(Path path, long term, long index) throws IOException {
-        DatabaseSchema schema = isLoaded ? served().schema() : null;
         MemberLogFile log = file.log();
-        LoggedDatabase next = log.load(uuids, schema);
-        isLoaded = true;
-        needsSnapshot = false;
-        compaction.restored(log.snapshot().layout().lengthBytes());
-        locks.termBegan(forwarding, term - 1);
-        if (next.database().schema() == schema) {
-            CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
-            served().model().withSnapshot(present::complete, null);
-            Changes changes = DatabaseReplacement.ready(present.join(), next.database());
-            ChangeDigest digest = ChangeDigest.of(changes);
-            replace(next, term, index, () -> copy.show(changes, digest));
-        } else {
-            replace(next, term, index, () -> serve(next));
+        try (Reservation room = writer.budget().reserve("the snapshot")) {
+            Predecessor predecessor = isLoaded ? new Predecessor(contents(), room, this::dropContents) : Predecessor.NONE;
+            DatabaseSchema schema = isLoaded ? served().schema() : null;
+            LoggedDatabase next = log.load(uuids, schema, predecessor);
+            isLoaded = true;
+            needsSnapshot = false;
+            compaction.restored(log.snapshot().layout().lengthBytes());
+            locks.termBegan(forwarding, term - 1);
+            Changes changes = next.database().schema() == schema && !predecessor.isDropped() ? DatabaseReplacement.ready(contents(), next.database()) : null;
+            // The history would keep the earlier versions of all changed rows.
+            if (changes != null && Footprint.retainedBy(changes) <= writer.budget().partBytes()) {
+                ChangeDigest digest = ChangeDigest.of(changes);
+                replace(next, term, index, () -> copy.show(changes, digest));
+            } else {
+                replace(next, term, index, () -> serve(next));
+            }
         }
         writer.run(() -> termPassed(index));
+    }
+
+    /** Waits for the writer, which has then applied all entries that were delivered. */
+    private DatabaseSnapshot contents() {
+        CompletableFuture<DatabaseSnapshot> present = new CompletableFuture<>();
+        served().model().withSnapshot(present::complete, null);
+        return present.join();
+    }
+
+    /** Returns to the state of a start. Nothing is lost, because the snapshot that is being loaded is already durable in the file. */
+    private void dropContents() {
+        LOG.info("{}: the leader's snapshot does not fit into memory beside the old contents, so the database is unavailable until it is loaded",
+                self.database());
+        CompletableFuture.supplyAsync(() -> {
+            availability.withdrawContents("this server is loading a snapshot of database " + self.database() + " from the cluster leader");
+            LoggedDatabase place = placeholder();
+            // At index 0, no compaction can put the placeholder into the file.
+            copy.replace(place, progress.term(), 0, () -> serve(place));
+            return compaction.hurry();
+        }, writer::run).join().completeOnTimeout(null, COMPACTION_LIMIT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private void replace(LoggedDatabase next, long term, long index, Runnable show) {
@@ -315,19 +354,22 @@ final class ClusterHost implements LogListener, AutoCloseable {
 
     @Override
     public boolean isIdle() {
-        return waiting.availablePermits() == WAITING_LIMIT_BYTES;
+        return waiting.availablePermits() == waitingLimitBytes;
     }
 
     @Override
     public void committed(long term, long index, byte[] text) {
         Entry entry = decode(index, text);
-        int size = Math.min(text.length, WAITING_LIMIT_BYTES);
+        int size = Math.min(text.length, waitingLimitBytes);
         waiting.acquireUninterruptibly(size);
         boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion || entry instanceof Entry.Imported;
+        long chargedBytes = isLong ? text.length : 0;
+        waitingEntries.add(Use.UNCOMMITTED, chargedBytes);
         writer.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);
             availability.passed(index); // Before clients can see the entry.
             guarded(() -> copy.committed(term, index, entry));
+            waitingEntries.add(Use.UNCOMMITTED, -chargedBytes);
         });
     }
 
@@ -520,7 +562,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         @Override
         public void replaced() {
             needsSnapshot = true;
-            availability.withdraw();
+            availability.withdraw("this server is repairing its copy of database " + self.database() + " from the cluster leader");
         }
     }
 

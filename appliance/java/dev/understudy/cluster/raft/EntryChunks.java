@@ -1,6 +1,5 @@
 package dev.understudy.cluster.raft;
 
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -19,7 +18,7 @@ final class EntryChunks {
     private static final byte NEXT = 'N';
     private static final byte LAST = 'L';
 
-    private ByteArrayOutputStream begun;
+    private ByteString begun;
     private long begunTerm;
 
     /** The pieces of an entry. */
@@ -55,19 +54,19 @@ final class EntryChunks {
     /** Adds a piece that is in the log under a term; returns the entry that it completes, or null. */
     byte[] add(long term, ByteString chunk) {
         byte kind = chunk.byteAt(0);
-        byte[] text = chunk.substring(1).toByteArray();
+        ByteString text = chunk.substring(1);
         if (kind == WHOLE) {
             begun = null;
-            return text;
+            return text.toByteArray();
         } else if (kind == FIRST) {
-            begun = new ByteArrayOutputStream(2 * LIMIT_BYTES);
+            begun = ByteString.EMPTY;
             begunTerm = term;
         } else if (begun == null || term != begunTerm) {
             // A log that a 0.1.0 build has stored can have the rest of an old entry, from a leader that lost the lead and regained it.
             begun = null;
             return null;
         }
-        begun.writeBytes(text);
+        begun = begun.concat(text);
         if (kind != LAST) {
             return null;
         }

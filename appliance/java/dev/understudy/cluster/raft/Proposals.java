@@ -2,7 +2,7 @@ package dev.understudy.cluster.raft;
 
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.record.Position;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,8 @@ public final class Proposals {
     private final ArrayDeque<Position> underway = new ArrayDeque<>();
     /** The last of those, until the log has taken it; else null. */
     private byte[] unsent;
-    private final ByteArrayOutputStream records = new ByteArrayOutputStream();
+    /** The records for the next entry. */
+    private final List<byte[]> records = new ArrayList<>();
     private List<Entry.Reply> replies = new ArrayList<>();
     private long term;
     private UuidAtom before;
@@ -48,7 +49,7 @@ public final class Proposals {
     public void clear() {
         underway.clear();
         unsent = null;
-        records.reset();
+        records.clear();
         replies = new ArrayList<>();
     }
 
@@ -60,7 +61,9 @@ public final class Proposals {
      * @param toOthers what is to be said of them to clients of other members
      */
     public void add(byte[] text, Position position, List<Entry.Reply> toOthers) {
-        records.writeBytes(text);
+        if (text.length > 0) {
+            records.add(text);
+        }
         replies.addAll(toOthers);
         after = position;
         send();
@@ -75,16 +78,25 @@ public final class Proposals {
                 return;
             }
             unsent = null;
-            if (records.size() == 0 || underway.size() >= UNDERWAY_LIMIT_ENTRIES) {
+            if (records.isEmpty() || underway.size() >= UNDERWAY_LIMIT_ENTRIES) {
                 return;
             }
-            byte[] text = records.toByteArray();
+            byte[] text = joinRecords();
             unsent = new Entry.Transactions(term, before, after.id(), replies, text, 0, text.length).encode();
             underway.add(after);
             before = after.id();
-            records.reset();
+            records.clear();
             replies = new ArrayList<>();
         }
+    }
+
+    private byte[] joinRecords() {
+        if (records.size() == 1) {
+            return records.getFirst();
+        }
+        ByteBuffer all = ByteBuffer.allocate(records.stream().mapToInt(text -> text.length).sum());
+        records.forEach(all::put);
+        return all.array();
     }
 
     /** An entry is committed that leads to a position with an id. If it is the oldest of these, that is settled, and its position returned; else null. */
@@ -94,6 +106,6 @@ public final class Proposals {
 
     /** Whether nothing is on its way. */
     public boolean isEmpty() {
-        return underway.isEmpty() && records.size() == 0;
+        return underway.isEmpty() && records.isEmpty();
     }
 }

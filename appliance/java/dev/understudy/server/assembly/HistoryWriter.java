@@ -43,8 +43,11 @@ final class HistoryWriter implements AutoCloseable {
     private final AtomicBoolean isQueued = new AtomicBoolean();
     /** Null while there is nothing to write. */
     private volatile OlderHistory history;
+    private volatile ServedDatabase served;
     private final Semaphore exports = new Semaphore(EXPORT_LIMIT_REQUESTS);
     private volatile boolean isImporting;
+    /** Timer tasks name a database by this count, because a reference would keep its rows in memory after it has been replaced. */
+    private final AtomicLong follows = new AtomicLong();
 
     /** @param database null for a relay, which has no file */
     HistoryWriter(Path database, WorkerThreads threads) {
@@ -60,6 +63,8 @@ final class HistoryWriter implements AutoCloseable {
         OlderHistory followed = database.monitors().extendHistory(files);
         boolean isReplacement = history != null;
         AtomicLong lastCopy = new AtomicLong();
+        long number = follows.incrementAndGet();
+        served = database;
         history = followed;
         database.observe(changes -> {
             if (followed.committed() >= BATCH_TRANSACTIONS) {
@@ -70,28 +75,33 @@ final class HistoryWriter implements AutoCloseable {
             if (lastCopy.get() != followed.copySequence()) {
                 lastCopy.set(followed.copySequence());
                 database.monitors().setAwaitsHistory(true);
-                importLater(database, followed, copies, DELAY_MS);
+                importLater(number, copies, DELAY_MS);
             }
         });
         writeSoon();
         // At an ordinary start, the files of the last run lead to the contents.
         if (isReplacement || !files.isInUse()) {
             database.monitors().setAwaitsHistory(isReplacement);
-            importLater(database, followed, copies, DELAY_MS);
+            importLater(number, copies, DELAY_MS);
         }
     }
 
     /** Clients that resume wait only for the first attempt. */
-    private void importLater(ServedDatabase database, OlderHistory followed, Copies copies, int pauseMs) {
-        if (history == followed && pauseMs <= IMPORT_PAUSE_LIMIT_MS) {
+    private void importLater(long number, Copies copies, int pauseMs) {
+        if (pauseMs <= IMPORT_PAUSE_LIMIT_MS) {
             timer.schedule(() -> thread.execute(() -> {
+                ServedDatabase database = served;
+                OlderHistory followed = history;
+                if (followed == null || follows.get() != number) {
+                    return;
+                }
                 // A joining member has its copy before it can reach the others.
                 boolean isAvailable = database.model().isAvailable();
                 if (isAvailable) {
                     Writer.guarded(() -> importMissing(followed, copies));
                     database.monitors().setAwaitsHistory(false);
                 }
-                importLater(database, followed, copies, isAvailable ? 2 * pauseMs : pauseMs);
+                importLater(number, copies, isAvailable ? 2 * pauseMs : pauseMs);
             }), pauseMs, TimeUnit.MILLISECONDS);
         }
     }

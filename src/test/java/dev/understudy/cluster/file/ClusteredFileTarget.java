@@ -1,5 +1,6 @@
 package dev.understudy.cluster.file;
 
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.fuzz.FuzzTarget;
@@ -84,7 +85,7 @@ public final class ClusteredFileTarget implements FuzzTarget {
             for (long index = log.lastIndex(); index > log.snapshot().index(); index--) {
                 log.read(index);
             }
-            log.load(uuids, null);
+            log.load(uuids, null, Predecessor.NONE);
             return true;
         } catch (IOException | OvsdbException refused) {
             return false;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.fuzz.Inputs;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.DamagedFileException;
@@ -44,7 +45,7 @@ class MalformedMemberFileTest {
         Path file = edited(pattern, replacement);
         String message = assertThrows(DamagedFileException.class, () -> {
             try (MemberLogFile log = MemberLogFile.resume(new LocalDisk(), file, new MemberScan(file))) {
-                log.load(new RandomUuids(), null);
+                log.load(new RandomUuids(), null, Predecessor.NONE);
             }
         }).getMessage();
         assertTrue(message.contains(file + ": is damaged: ") && message.contains(reason), message);

@@ -148,6 +148,16 @@ final class SlotIndex {
         return size;
     }
 
+    /** How many places a lookup may have to read. */
+    int longestRun() {
+        int longest = 0;
+        for (int at = 0, run = 0; at < entries.length; at += 2) {
+            run = entries[at + 1] == EMPTY ? 0 : run + 1;
+            longest = Math.max(longest, run);
+        }
+        return longest;
+    }
+
     private int firstPlace(int mixed) {
         return mixed & entries.length - 2;
     }

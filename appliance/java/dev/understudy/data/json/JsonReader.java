@@ -325,7 +325,69 @@ public final class JsonReader {
 
     /** Reads past the next value, checking that it is well-formed. */
     public void skipValue() {
-        skipValue(0);
+        JsonToken token = peek();
+        int start = position;
+        if (token != JsonToken.ARRAY && token != JsonToken.OBJECT || !skipCompact()) {
+            position = start;
+            skipValue(0);
+        }
+    }
+
+    /**
+     * Reads past an array or object in one loop, which is several times as fast. Returns false, at any position, for a text that has a misplaced character,
+     * white space other than one blank after a separator, or more than 63 levels.
+     */
+    private boolean skipCompact() {
+        // One bit for each open level, set for an object, below a leading one.
+        long levels = 1;
+        boolean isName = false;
+        for (int i = position; i < end && levels > 0; ) {
+            byte b = text[i];
+            if (b == '"') {
+                i = skipString(i);
+            } else if (isName) {
+                return false;
+            } else if (b == '[' || b == '{') {
+                // In ASCII, each closing bracket comes two places after its opening one.
+                if (++i < end && text[i] != b + 2) {
+                    isName = b == '{';
+                    levels = levels << 1 | (isName ? 1 : 0);
+                    continue;
+                } else if (i++ == end) {
+                    return false;
+                }
+            } else if (b == '-' || b >= '0' && b <= '9' || b == 't' || b == 'f' || b == 'n') {
+                position = i;
+                skipValue(0);
+                i = position;
+            } else {
+                return false;
+            }
+            while (!isName && levels > 1 && i < end && text[i] == ((levels & 1) == 0 ? ']' : '}')) {
+                levels >>= 1;
+                i++;
+            }
+            if (levels == 1) {
+                seek(i);
+                return true;
+            } else if (i + 1 >= end || text[i] != (isName ? ':' : ',')) {
+                return false;
+            }
+            i += text[i + 1] == ' ' ? 2 : 1;
+            isName = !isName && (levels & 1) != 0;
+        }
+        return false;
+    }
+
+    /** Returns the position behind the string whose opening quote is at an index. */
+    private int skipString(int at) {
+        int i = Utf8.plainUntil(text, at + 1, end);
+        if (i < end && text[i] == '"') {
+            return i + 1;
+        }
+        position = at;
+        scanString();
+        return position;
     }
 
     private void skipValue(int depth) {

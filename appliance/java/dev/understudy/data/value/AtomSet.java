@@ -14,6 +14,7 @@ public final class AtomSet implements Datum {
     public static final AtomSet EMPTY = new AtomSet(new Atom[0][], 0, 0);
 
     private static final Atom[] NONE = {};
+    private static final int PRESORTED_MIN_ATOMS = 256;
 
     private final Atom[][] chunks;
     private final int size;
@@ -66,6 +67,9 @@ public final class AtomSet implements Datum {
         if (sorted) {
             return null;
         }
+        if (count >= PRESORTED_MIN_ATOMS && atoms[0] instanceof UuidAtom) {
+            presortUuids(atoms, count);
+        }
         Arrays.sort(atoms, 0, count, Atom::compareSame);
         for (int i = 1; i < count; i++) {
             if (atoms[i - 1].compareSame(atoms[i]) == 0) {
@@ -73,6 +77,19 @@ public final class AtomSet implements Datum {
             }
         }
         return null;
+    }
+
+    /** Orders UUIDs by their first 32 bits, with a sort of plain numbers. Random ones are then nearly sorted, which the general sort finds in one pass. */
+    private static void presortUuids(Atom[] atoms, int count) {
+        Atom[] unsorted = Arrays.copyOf(atoms, count);
+        long[] keys = new long[count];
+        for (int i = 0; i < count; i++) {
+            keys[i] = ((UuidAtom) atoms[i]).high() >>> 32 << 31 | i;
+        }
+        Arrays.sort(keys);
+        for (int i = 0; i < count; i++) {
+            atoms[i] = unsorted[(int) keys[i] & Integer.MAX_VALUE];
+        }
     }
 
     /** What is in either of two sets. */

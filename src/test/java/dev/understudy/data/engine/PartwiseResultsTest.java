@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Results that are written in parts are those that are written in one piece. */
@@ -18,11 +21,12 @@ class PartwiseResultsTest {
             "{'op':'comment','comment':'nothing'},{'op':'select','table':'Ship','where':[['name','==','none']]},{'op':'comment','comment':'more'}",
             "{'op':'select','table':'Ship','where':[]},{'op':'select','table':'None','where':[]},{'op':'comment','comment':'never'}");
 
-    private final Stage stage = Stage.of("'Ship':{'isRoot':true,'columns':{'name':{'type':'string'},'crew':{'type':'integer'}}}");
+    private final Stage stage = Stage.of("'Ship':{'isRoot':true,'columns':{'name':{'type':'string'},'crew':{'type':'integer'}},'indexes':[['name']]}");
+    private EffortLimit effort = EffortLimit.UNLIMITED;
 
     private String inParts(DatabaseSnapshot snapshot, String operations, int partBytes) {
         JsonWriter text = new JsonWriter();
-        TransactionContext context = new TransactionContext(true, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
+        TransactionContext context = new TransactionContext(true, false, lock -> false, AccessControl.NONE, 0, effort);
         byte[] params = Stage.bytes(Stage.json("['D'," + operations + "]"));
         Lookups lookups = new Lookups(stage.database, snapshot, new JsonReader(params));
         TransactRequest request = TransactRequest.read(stage.database.readOnlyView(snapshot), lookups, context, new JsonReader(params), text);
@@ -50,6 +54,23 @@ class PartwiseResultsTest {
                 assertEquals(whole, inParts(stage.database.snapshot(), request, partBytes), () -> request + " in parts of " + partBytes + " bytes");
             }
         }
+    }
+
+    @Test
+    void aLookupOnASnapshotScansNothingAndIgnoresLaterChanges() {
+        stage.play(IntStream.range(0, ROWS).mapToObj(i -> Stage.insert("Ship", i + 1, "'name':'ship " + i + "'")).toArray(String[]::new));
+        String lookups = Stream.of("['_uuid','==',@1]", "['_uuid','==',@2]", "['_uuid','==',@3],['crew','==',0]", "['_uuid','==',@9]", "['_uuid','==',@999]",
+                        "['name','==','ship 0']", "['name','==','ship 1']", "['name','==','ship 299']", "['name','==','new 700']", "['name','==',7]")
+                .map(where -> "{'op':'select','table':'Ship','where':[" + where + "]}").collect(Collectors.joining(","));
+        String expected = stage.play(lookups);
+        DatabaseSnapshot snapshot = stage.database.snapshot();
+        effort = new EffortLimit(0, 1_000, Integer.MAX_VALUE, Long.MAX_VALUE);
+        assertEquals(expected, inParts(snapshot, lookups, 4_000));
+        stage.play("{'op':'delete','table':'Ship','where':[['_uuid','==',@1]]}",
+                "{'op':'update','table':'Ship','where':[['_uuid','==',@2]],'row':{'name':'ship 0'}}",
+                "{'op':'update','table':'Ship','where':[['_uuid','==',@3]],'row':{'crew':1}}");
+        stage.play(IntStream.range(400, 1_000).mapToObj(i -> Stage.insert("Ship", i, "'name':'new " + i + "'")).toArray(String[]::new));
+        assertEquals(expected, inParts(snapshot, lookups, 4_000));
     }
 
     @Test

@@ -18,12 +18,13 @@ class AudienceTest {
     private final TheatreDatabase db = new TheatreDatabase();
     private final Audience audience = new Audience(db.monitors);
     private final List<Integer> woken = new ArrayList<>();
+    private final List<Integer> due = new ArrayList<>();
 
     private Monitor watch(int value) {
         Monitor monitor = db.open(MonitorMethod.MONITOR_COND_SINCE,
                 "['P','m',{'T':{'columns':['a','b'],'where':[['a','==',%d],['a','==',-1]]}},'%s']".formatted(value, UuidAtom.ZERO));
         monitor.begin(db.moment());
-        monitor.join(audience, () -> { }, () -> woken.add(value));
+        monitor.join(audience, () -> due.add(value), () -> woken.add(value));
         monitor.keepUp();
         return monitor;
     }
@@ -76,5 +77,26 @@ class AudienceTest {
     void withoutMembersItKeepsNoHistory() {
         watch(1).close();
         assertNull(audience.place());
+    }
+
+    @Test
+    void aSessionLearnsWhichOfItsMonitorsAreDue() {
+        List<Monitor> monitors = IntStream.range(0, 1_000).mapToObj(this::watch).toList();
+        due.clear();
+        db.commit(now -> now.insert("T", 1, "a", "7"));
+        audience.advance();
+        assertEquals(List.of(7), due);
+        assertEquals(List.of(monitors.get(7)), monitors.stream().filter(Monitor::isDue).toList());
+        monitors.get(7).flush(audience.place());
+        assertTrue(monitors.stream().noneMatch(Monitor::isDue));
+    }
+
+    @Test
+    void aVeryLargeUpdateIsLeftToAnotherThread() {
+        Monitor monitor = watch(1);
+        db.commit(now -> IntStream.range(0, 20_000).forEach(row -> now.insert("T", row, "a", "1")));
+        Update update = monitor.flush(audience.advance());
+        assertEquals(0, update.sizeBytes(), "nothing is encoded yet");
+        assertEquals(20_000, Expectation.parse(TestSink.textOf(update)).get("T").size());
     }
 }

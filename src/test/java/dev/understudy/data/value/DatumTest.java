@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Seed;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -183,5 +184,37 @@ class DatumTest {
     @Test
     void uuidsThatCountInBothHalvesHaveDifferentHashes() {
         assertEquals(1_000, IntStream.range(0, 1_000).map(i -> UuidAtom.of(i, i).hashCode()).distinct().count());
+    }
+
+    @Test
+    void manyUuidsAreSorted() {
+        Random random = new Random(Seed.of(DatumTest.class));
+        Atom[] atoms = IntStream.range(0, 2_000).mapToObj(i -> UuidAtom.of(random.nextLong() >> i % 64, i)).toArray(Atom[]::new);
+        List<Atom> expected = List.copyOf(new TreeSet<>(List.of(atoms)));
+        assertNull(AtomSet.sortAndFindDuplicate(atoms, atoms.length));
+        assertEquals(expected, List.of(atoms));
+        atoms[0] = atoms[1_500];
+        assertEquals(expected.get(1_500), AtomSet.sortAndFindDuplicate(atoms, atoms.length));
+    }
+
+    @Test
+    void largeValuesIncludeAndExcludeTheirParts() {
+        Random random = new Random(Seed.of(DatumTest.class));
+        for (int round = 0; round < 300; round++) {
+            Map<Long, Long> whole = new HashMap<>();
+            random(random, random.nextInt(1_000), 2_000).forEach(key -> whole.put(key, 0L));
+            boolean isInside = random.nextBoolean();
+            Map<Long, Long> part = new HashMap<>();
+            random(random, random.nextInt(3_000), 2_000).stream().filter(key -> whole.containsKey(key) == isInside).forEach(key -> part.put(key, 0L));
+            if (random.nextBoolean()) {
+                part.put(random.nextLong(2_000), random.nextLong(2));
+            }
+            assertEquals(whole.entrySet().containsAll(part.entrySet()), map(whole).includes(map(part)));
+            assertEquals(Collections.disjoint(whole.entrySet(), part.entrySet()), map(whole).excludes(map(part)));
+            Datum keys = set(new TreeSet<>(whole.keySet()));
+            Datum someKeys = set(new TreeSet<>(part.keySet()));
+            assertEquals(whole.keySet().containsAll(part.keySet()), AtomSet.includes(keys, someKeys));
+            assertEquals(Collections.disjoint(whole.keySet(), part.keySet()), AtomSet.excludes(keys, someKeys));
+        }
     }
 }

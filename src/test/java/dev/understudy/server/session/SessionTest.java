@@ -13,6 +13,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -219,6 +222,42 @@ class SessionTest {
                 int told = all.split("\"method\":\"update\"").length - 1;
                 assertTrue(told > 0 && told < updates, told + " updates for " + updates + " changes");
                 assertFalse(server.log().contains("too slow"));
+            }
+        }
+    }
+
+    @Test
+    void eachOfManyMonitorsGetsItsOwnRowsBeforeTheReply() {
+        try (TestServer server = TestServer.start(directory, 1)) {
+            server.serve("T", TestServer.SCHEMA);
+            try (JsonRpcClient client = server.connect()) {
+                for (int k = 0; k < 200; k++) {
+                    client.call("monitor_cond", Json.of("['T'," + k + ",{'a':[{'where':[['k','=='," + k + "]]}]}]")).expectResult();
+                }
+                client.call("monitor_cancel", Json.of("[3]")).expectResult();
+                client.call("monitor_cond_change", Json.of("[4,3,{'a':[{'where':[['k','==',500]]}]}]")).expectResult();
+                client.transact("['T'," + insert(3) + "," + insert(4) + "," + insert(77) + "," + insert(500) + "]");
+                assertEquals(List.of(3, 77), client.takeNotifications().stream().map(message -> message.get("params").get(0).asInt()).sorted().toList());
+            }
+        }
+    }
+
+    @Test
+    void aShortDeleteThatCollectsManyRowsLeavesTheLoop() {
+        try (TestServer server = TestServer.start(directory, 1)) {
+            server.serve("T", Json.of("{'name':'T','version':'1.0.0','tables':{'port':{'columns':{'k':{'type':'integer'}}},"
+                    + "'switch':{'isRoot':true,'columns':{'ports':{'type':"
+                    + "{'key':{'type':'uuid','refTable':'port'},'min':0,'max':'unlimited'}}}}}}").toString());
+            try (JsonRpcClient client = server.connect()) {
+                List<String> names = IntStream.range(0, 10_000).mapToObj(i -> "'p" + i + "'").toList();
+                client.transact("['T'" + names.stream()
+                        .map(name -> ",{'op':'insert','table':'port','row':{},'uuid-name':" + name + "}").collect(Collectors.joining())
+                        + ",{'op':'insert','table':'switch','row':{'ports':['set',["
+                        + names.stream().map(name -> "['named-uuid'," + name + "]").collect(Collectors.joining(",")) + "]]}}]");
+                CompletableFuture<String> committer = new CompletableFuture<>();
+                server.served("T").observe(changes -> committer.complete(Thread.currentThread().getName() + " " + changes.rowCount()));
+                client.transact("['T',{'op':'delete','table':'switch','where':[]}]");
+                assertEquals("writer-T 10001", committer.getNow(null));
             }
         }
     }

@@ -231,6 +231,11 @@ final class TableConversion {
                 }
             }
             former[page] = new FormerPage(mapping, pages[page], rows);
+            for (int i = 0; i < rows.length; i++) {
+                if (rows[i] != null) {
+                    pages[page][i].moveTo(former[page], rows[i]);
+                }
+            }
             pages[page] = null;
         }
         return TableSnapshot.computed(from, former.length, page -> former[page].rows(), sourceRowCount);

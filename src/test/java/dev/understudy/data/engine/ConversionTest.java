@@ -10,6 +10,10 @@ import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.IntegerAtom;
+import dev.understudy.support.pair.Waiting;
+import java.lang.ref.WeakReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +88,24 @@ class ConversionTest {
         assertNotEquals(before.get(then.column("_version")), after.get(now.column("_version")));
         assertSame(before.get(then.column("a")), after.get(now.column("a")), "what needs no check is shared");
         assertEquals("[{'count':1}]", next.play("{'op':'update','table':'T','where':[['a','==',5]],'row':{'e':'x'}}"));
+    }
+
+    @Test
+    void aHeldRowKeepsItsContentsButNotTheirArray() {
+        Stage stage = Stage.of(table("'integer'"));
+        TableSchema table = stage.database.schema().table("T");
+        Datum[] columns = {IntegerAtom.of(7)};
+        WeakReference<Datum[]> array = new WeakReference<>(columns);
+        BulkLoad load = new BulkLoad(stage.database);
+        assertTrue(load.add(table, Stage.uuid(1), columns) && load.finish());
+        columns = null;
+        Row held = stage.database.row(table, Stage.uuid(1));
+        convert(stage, "'T':{'columns':{'a':{'type':'integer'},'b':{'type':'string'}}}");
+        Waiting.until("the array is freed", () -> {
+            System.gc();
+            return array.refersTo(null);
+        });
+        assertEquals(IntegerAtom.of(7), held.get(0));
     }
 
     private static Stage numbers() {

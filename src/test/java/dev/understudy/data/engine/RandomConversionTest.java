@@ -68,13 +68,15 @@ class RandomConversionTest {
 
     private String uuid() {
         return random.nextInt(3) == 0 ? "'uuid'"
-                : "{'type':'uuid','refTable':'" + TABLES.get(random.nextInt(TABLES.size())) + "','refType':'" + (random.nextBoolean() ? "weak" : "strong") + "'}";
+                : "{'type':'uuid','refTable':'" + TABLES.get(random.nextInt(TABLES.size()))
+                        + "','refType':'" + (random.nextBoolean() ? "weak" : "strong") + "'}";
     }
 
     /** Returns whether the conversion is allowed. */
     private static boolean compare(Stage stage, Stage expected) {
         DatabaseSchema schema = expected.database.schema();
-        List<String> before = rows(stage.database.snapshot());
+        DatabaseSnapshot held = stage.database.snapshot();
+        List<String> before = rows(held);
         try {
             commitAll(stage.database, expected.database);
         } catch (OvsdbException e) {
@@ -91,6 +93,7 @@ class RandomConversionTest {
         assertEquals(announced, rows(converted.snapshot()));
         assertEquals(0, stage.database.cellCount(), "the old rows are released");
         assertEquals(before, rows(stage.database.snapshot()), "a late reader gets the old contents");
+        assertEquals(before, rows(held), "a snapshot keeps its contents");
         return true;
     }
 
@@ -109,7 +112,8 @@ class RandomConversionTest {
         List<String> rows = new ArrayList<>(List.of("rows: " + snapshot.rowCount()));
         for (TableSnapshot table : snapshot.tables()) {
             ColumnSchema version = table.schema().column("_version");
-            table.forEach(row -> rows.add(row.uuid() + " " + row.get(version) + " " + List.of(row.copyColumns())));
+            table.forEach(row -> rows.add(row.uuid() + " " + row.get(version) + " " + List.of(row.copyColumns())
+                    + table.schema().columns().stream().map(row::get).toList()));
         }
         return rows;
     }

@@ -64,6 +64,11 @@ public final class MemoryBudget {
         return new MemoryBudget(share(Math.max(heapBytes - BASE_BYTES, heapBytes / 2), USABLE_PERCENT), share(directBytes, USABLE_PERCENT));
     }
 
+    /** For a program that serves no database. */
+    public static MemoryBudget unlimited() {
+        return new MemoryBudget(Long.MAX_VALUE);
+    }
+
     private static long share(long bytes, int percent) {
         return bytes / 100 * percent;
     }
@@ -90,7 +95,7 @@ public final class MemoryBudget {
      * @param work the subject of a refusal, such as "the plan"
      */
     public Reservation reserve(String work) {
-        return new Reservation(open(), work);
+        return new Reservation(open(), work, null);
     }
 
     /** @throws NoRoomException if the budget has no room */

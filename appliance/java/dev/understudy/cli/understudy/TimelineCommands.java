@@ -1,5 +1,6 @@
 package dev.understudy.cli.understudy;
 
+import dev.understudy.base.memory.NoRoomException;
 import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cli.Command;
 import dev.understudy.cli.FatalException;
@@ -94,6 +95,8 @@ final class TimelineCommands {
         } catch (ArchiveException e) {
             warn(e.getMessage());
             return ServerCommands.REFUSED;
+        } catch (NoRoomException e) {
+            throw new FatalException("the command needs more memory than it has; raise -Xmx in UNDERSTUDY_JVM_OPTIONS, or ask for less", e);
         } catch (OvsdbException e) {
             throw new FatalException(e.getMessage(), e);
         } finally {

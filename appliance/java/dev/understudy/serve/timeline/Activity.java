@@ -43,7 +43,8 @@ public record Activity(long fromMs, long intervalMs, List<Tally> intervals, bool
                 readBytes += segment.textBytes();
                 Point end = new Point(index, segment.count());
                 archive.scan(new Point(index, 0), end, false, null, Archive.tolerating(_ -> isComplete[0] = false, (each, parser) -> {
-                    counter.accept(request.isOfClient(each.provenance()) ? Tally.of(each.provenance(), request.ofTable(each.rows(parser))) : Tally.EMPTY);
+                    counter.accept(request.isOfClient(each.provenance()) ? Tally.of(each.provenance(), each.rows(parser, request::isOfTable))
+                            : Tally.EMPTY);
                     return true;
                 }));
             } else if (segment.tally() != null && request.selected().isEmpty() && request.option("client") == null) {

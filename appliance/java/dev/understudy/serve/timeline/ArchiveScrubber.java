@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.Window;
@@ -50,7 +51,7 @@ final class ArchiveScrubber {
         long startNs = System.nanoTime();
         try {
             if (archive == null) {
-                archive = Archive.open(directory);
+                archive = Archive.open(directory, Reservation.unlimited());
                 index = archive.segments().size();
                 foundInPass.clear();
             }
@@ -61,6 +62,7 @@ final class ArchiveScrubber {
                     foundInPass.add(number);
                 });
             } while (index > 0 && System.nanoTime() - startNs < STEP_NS);
+            archive.releaseText();
             if (index == 0) {
                 damage.keySet().retainAll(foundInPass);
             }
@@ -78,7 +80,7 @@ final class ArchiveScrubber {
     void checkAll() {
         CompletableFuture.runAsync(() -> {
             archive = null;
-            Map<Long, String> found = Archive.open(directory).check();
+            Map<Long, String> found = Archive.open(directory, Reservation.unlimited()).check();
             damage.keySet().retainAll(found.keySet());
             damage.putAll(found);
         }, thread).join();

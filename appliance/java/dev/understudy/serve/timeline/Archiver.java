@@ -1,6 +1,8 @@
 package dev.understudy.serve.timeline;
 
 import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.monitor.HistoryCursor;
@@ -40,6 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,26 +183,52 @@ public final class Archiver implements AutoCloseable {
         return new Leader(copies, () -> sources.getLast().database(), isAbandoned);
     }
 
-    /** The archive with all that is committed, and the database. It waits for the disk. */
-    public Timeline timeline() {
+    /** Passes the archive, with all that is committed, and the database to a reader. It waits for the disk. */
+    public <T> T read(Reservation memory, Function<Timeline, T> reader) {
+        return withTimeline(sources.getLast().database(), null, memory, reader);
+    }
+
+    /** @param leader null unless the database may be changed */
+    private <T> T withTimeline(ServedDatabase database, Leader leader, Reservation memory, Function<Timeline, T> reader) {
         String lag = flush();
-        return new Timeline(Archive.open(directory), sources.getLast().database(), lag, null);
+        try (Reservation work = memory.part()) {
+            // Busy clients can make the old rows that a command keeps grow. Then the budget ends it, as it would end a slow client.
+            Account pins = backlog.budget().open(_ -> work.close());
+            pins.setClient(true);
+            Runnable unpin = leader == null ? () -> { } : database.monitors().pinnedHistory().pin(pins);
+            try {
+                return reader.apply(new Timeline(Archive.open(directory, work), database, lag, leader, pins));
+            } finally {
+                unpin.run();
+                pins.close();
+            }
+        }
+    }
+
+    /** For one command and its answer. */
+    public Reservation reserve(Request request) {
+        return backlog.budget().reserve(request.kind().writes() ? "the plan" : "the " + request.kind().word() + " command");
     }
 
     /**
      * Carries out a command, as {@link Timeline#answer} does. Blocks.
      *
      * @param isAbandoned whether the operator has left; called on this thread. An undo or a restore then ends, and withdraws its transaction
+     * @param memory stays charged for the answer
      */
-    public String answer(Request request, BooleanSupplier isAbandoned) {
-        if (!request.kind().writes()) {
-            return timeline().answer(request);
-        }
-        Leader leader = leader(isAbandoned);
+    public String answer(Request request, BooleanSupplier isAbandoned, Reservation memory) {
+        Leader leader = request.kind().writes() ? leader(isAbandoned) : null;
         // First, so that the archive has the leader's transactions when ids and times are looked up.
-        ServedDatabase database = leader.catchUp(0);
-        String lag = flush();
-        return new Timeline(Archive.open(directory), database, lag, leader).answer(request);
+        ServedDatabase database = leader == null ? sources.getLast().database() : leader.catchUp(0);
+        try {
+            return withTimeline(database, leader, memory, timeline -> timeline.answer(request, memory));
+        } catch (NoRoomException e) {
+            throw new ArchiveException((leader == null ? "" : "nothing was changed: ") + e.getMessage() + "\n" + switch (request.kind()) {
+                case LOG, SHOW, DIFF -> "Or ask for less, or let the command read the archive itself by adding --archive=" + FilePaths.shellWord(directory);
+                case UNDO -> "Or undo fewer transactions at a time, newest first.";
+                case RESTORE -> "Or restore a part with --table or --row, go back in several steps, or write that state to a file with --output.";
+            }, e);
+        }
     }
 
     /** Reads every file. Returns what is damaged or missing. */
@@ -335,14 +364,14 @@ public final class Archiver implements AutoCloseable {
             contents = moment.snapshot();
         }
         Continuation continuation = new Continuation(writer, steps, contents, Objects.requireNonNullElse(source.lastChange().get(), steps.start()),
-                new Pace(() -> noteProgress(progressMs, true)));
+                new Pace(() -> noteProgress(progressMs, true)), backlog.budget());
         int done = continuation.append(isSettled);
         writer.flush();
         source.lastChange().set(continuation.lastChange(done));
         source.cursor().pass(steps.first(done));
         isLinked = steps.end().equals(writer.end());
         if (isSnapshotDue && isLinked && writer.needsSnapshot(damagedNumber)) {
-            beginSnapshot(writer.beginSnapshot(new PastRows(contents, List.of(), Pace.full())));
+            beginSnapshot(database, contents);
         }
         return true;
     }
@@ -357,11 +386,16 @@ public final class Archiver implements AutoCloseable {
         return result;
     }
 
-    private void beginSnapshot(ArchiveWriter.PendingSnapshot pending) {
+    /** The snapshot is charged for the rows that clients replace meanwhile, and stops resting when those become many. */
+    private void beginSnapshot(ServedDatabase database, DatabaseSnapshot contents) throws IOException {
+        ArchiveWriter.PendingSnapshot pending = writer.beginSnapshot(new PastRows(contents, List.of(), Pace.full()));
+        Account oldRows = backlog.budget().open();
+        database.monitors().snapshots().pin(contents.tables(), oldRows, Use.ARCHIVE);
         snapshot = CompletableFuture.runAsync(() -> {
             try {
                 snapshotProgressMs.set(nowMs());
-                pending.write(new Pace(() -> noteProgress(snapshotProgressMs, isClosed || failure != null)));
+                pending.write(new Pace(() -> noteProgress(snapshotProgressMs, isClosed || failure != null
+                        || oldRows.bytes() > oldRows.budget().windowBytes())));
                 snapshotFailure = null;
             } catch (IOException | RuntimeException e) {
                 snapshotFailure = "cannot write an archive snapshot: " + (e instanceof IOException io ? IoErrors.reason(io) : e.toString());
@@ -370,6 +404,7 @@ public final class Archiver implements AutoCloseable {
                 // The next attempt waits for this one, and closes a segment.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(STALL_MS));
             } finally {
+                oldRows.close();
                 snapshotProgressMs.set(0);
             }
         }, snapshots);

@@ -27,7 +27,7 @@ record Chronology(Archive archive, TimeText times) {
     ArchivedTransaction lastUpTo(long dateMs) {
         for (int index = archive.end().segment(); index >= 0; index--) {
             if (archive.tally(index).earliestMs() <= dateMs) {
-                return dated(index).filter(each -> each.provenance().dateMs() <= dateMs).toList().getLast();
+                return dated(index).filter(each -> each.provenance().dateMs() <= dateMs).reduce((_, later) -> later).orElseThrow();
             }
         }
         return null;
@@ -124,7 +124,7 @@ record Chronology(Archive archive, TimeText times) {
         long[] sum = {0};
         Point[] target = {rollback.after()};
         archive.scan(archive.start(), rollback.after(), true, null, (transaction, parser) -> {
-            sum[0] += transaction.rows(parser).stream().mapToLong(hash::of).sum();
+            sum[0] += transaction.rows(parser).mapToLong(hash::of).sum();
             target[0] = transaction.before();
             return sum[0] != 0;
         });

@@ -1,5 +1,8 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
@@ -33,7 +36,7 @@ import java.util.stream.IntStream;
  * @param contents the database after the steps; may be null if they are {@linkplain #isPlain plain}
  * @param lastChange the id of the last transaction before the steps that changed rows, as far as it is known
  */
-record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSnapshot contents, UuidAtom lastChange, Pace pace) {
+record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSnapshot contents, UuidAtom lastChange, Pace pace, MemoryBudget budget) {
     /** How far back the archive is searched for the last transaction that the database has too. */
     private static final int SEARCH_LIMIT_TRANSACTIONS = 200_000;
 
@@ -98,9 +101,8 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
         } else if (!isSettled) {
             return -1;
         } else {
-            Archive archive = writer.read();
-            step = firstUnknown(archive, step);
-            if (!rollBack(archive, step)) {
+            step = firstUnknown(writer.read(Reservation.unlimited()), step);
+            if (!rollBack(step)) {
                 begin(step, Segment.Start.GAP);
             }
         }
@@ -123,24 +125,26 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
 
     /**
      * The archive may be ahead of the database for good: after a forced promotion, a power failure, or a return to an older file. If it has the database's last
-     * transaction, it takes back the later ones. Returns whether it has.
+     * transaction, it takes back the later ones. Returns whether it has. Changes that do not fit into the memory become a gap instead.
      */
-    private boolean rollBack(Archive archive, int step) throws IOException {
+    private boolean rollBack(int step) throws IOException {
         if (writer.end() == null) {
             return false;
         }
-        NetDeltas back;
-        try {
-            back = Timeline.netChanges(archive, archive.end(), archive.find(TransactionId.of(lastChange(step))).after(), new RowParser(contents.schema()));
-        } catch (ArchiveException unknown) {
+        try (Reservation memory = budget.reserve("the rollback")) {
+            Archive archive = writer.read(memory);
+            NetDeltas back = Timeline.netChanges(archive, archive.end(), archive.find(TransactionId.of(lastChange(step))).after(),
+                    new RowParser(contents.schema()), null);
+            if (back != null) {
+                Provenance provenance = new Provenance(dateBefore(step), "", Provenance.ROLLBACK);
+                List<RowDelta> rows = back.rows().stream().sorted(Comparator.comparingInt(row -> row.table().index())).toList();
+                memory.grow(rows.stream().mapToLong(RowDelta::footprintBytes).sum());
+                writer.append(before(step), id(before(step), provenance), provenance, rows);
+            }
+            return back != null;
+        } catch (ArchiveException | NoRoomException unknownOrTooLarge) {
             return false;
         }
-        if (back != null) {
-            Provenance provenance = new Provenance(dateBefore(step), "", Provenance.ROLLBACK);
-            writer.append(before(step), id(before(step), provenance), provenance,
-                    back.rows().stream().sorted(Comparator.comparingInt(row -> row.table().index())).toList());
-        }
-        return back != null;
     }
 
     /** Just before the next transaction, or now if there is none. */

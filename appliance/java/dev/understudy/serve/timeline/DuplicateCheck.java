@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.TableSchema;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 
 /** Finds the rows to which a plan gives a name, an index value or an address that another row has taken meanwhile. */
 record DuplicateCheck(Plan plan) {
+    /** What a key, or an owner of a row, takes in the maps of one search. */
+    private static final int ENTRY_BYTES = 250;
+
     /** @param isMutual whether both rows gain the key, as they do if they have always shared it */
     private record Duplicate(RowKey row, RowKey other, Object key, boolean isMutual) {}
 
@@ -107,7 +111,15 @@ record DuplicateCheck(Plan plan) {
         if (gaining.isEmpty()) {
             return Stream.empty();
         }
-        Map<RowKey, List<RowKey>> owners = isAmongSiblings ? owners(table) : Map.of();
+        try (Reservation memory = plan.memory().part()) {
+            return pair(table, isAmongSiblings, keys, gaining, memory);
+        }
+    }
+
+    private Stream<Duplicate> pair(TableSchema table, boolean isAmongSiblings, Function<Datum[], Set<Object>> keys, Map<Object, Set<RowKey>> gaining,
+            Reservation memory) {
+        memory.grow((long) gaining.size() * ENTRY_BYTES);
+        Map<RowKey, List<RowKey>> owners = isAmongSiblings ? owners(table, keys, gaining, memory) : Map.of();
         Function<RowKey, List<?>> scopes = row -> isAmongSiblings ? owners.getOrDefault(row, List.of()) : List.of(table);
         Map<List<Object>, RowKey> holders = new HashMap<>();
         plan.forEachResult(each -> each == table, (row, columns) -> keys.apply(columns).stream()
@@ -119,12 +131,26 @@ record DuplicateCheck(Plan plan) {
         return duplicates.stream();
     }
 
-    private Map<RowKey, List<RowKey>> owners(TableSchema table) {
+    /** The owners that the rows with a gained key share with a row that gains one. Other rows and owners cannot be part of a duplicate. */
+    private Map<RowKey, List<RowKey>> owners(TableSchema table, Function<Datum[], Set<Object>> keys, Map<Object, Set<RowKey>> gaining, Reservation memory) {
+        Set<RowKey> gainers = gaining.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        Set<RowKey> candidates = new HashSet<>();
+        plan.forEachResult(each -> each == table, (row, columns) -> {
+            if (keys.apply(columns).stream().anyMatch(gaining::containsKey)) {
+                memory.grow(Reference.KEY_BYTES);
+                candidates.add(row);
+            }
+        });
         DatabaseSchema schema = plan.present().schema();
         Map<RowKey, List<RowKey>> owners = new HashMap<>();
-        plan.forEachResult(Reference.referrers(schema, Set.of(table))::contains, (owner, columns) -> Reference.all(schema, owner.table(), columns).stream()
-                .filter(reference -> reference.owns() && reference.target().table() == table)
-                .forEach(reference -> owners.computeIfAbsent(reference.target(), _ -> new ArrayList<>()).add(owner)));
+        plan.forEachResult(Reference.referrers(schema, Set.of(table))::contains, (owner, columns) -> {
+            List<RowKey> owned = Reference.all(schema, owner.table(), columns).stream().filter(Reference::owns).map(Reference::target)
+                    .filter(candidates::contains).toList();
+            if (owned.stream().anyMatch(gainers::contains)) {
+                memory.grow((long) owned.size() * ENTRY_BYTES);
+                owned.forEach(row -> owners.computeIfAbsent(row, _ -> new ArrayList<>(1)).add(owner));
+            }
+        });
         return owners;
     }
 }

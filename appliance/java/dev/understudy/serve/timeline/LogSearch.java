@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The command log: the last transactions that match, or those that changed one row. */
 final class LogSearch implements Archive.Visitor {
@@ -68,10 +69,11 @@ final class LogSearch implements Archive.Visitor {
     private void findRows(Point from) {
         BiPredicate<RowKey, Datum[]> matcher = pattern.matcher();
         Optional.ofNullable(pattern.uuid()).ifPresent(rows::add);
-        pattern.find(present.get()).forEach(row -> rows.add(row.uuid()));
+        pattern.find(present.get(), archive.memory()).forEach(row -> rows.add(row.uuid()));
         archive.scan(from, archive.end(), true, List.of(Archive.Clue.ofLabel(pattern.label())), Archive.tolerating(_ -> { }, (transaction, parser) -> {
-            transaction.rows(parser).stream().filter(row -> matcher.test(row.key(), row.removed()) || matcher.test(row.key(), row.added()))
-                    .forEach(row -> rows.add(row.uuid()));
+            transaction.rows(parser, row -> pattern.covers(row.table()))
+                    .filter(row -> matcher.test(row.key(), row.removed()) || matcher.test(row.key(), row.added()))
+                    .forEach(row -> archive.memory().grow(rows.add(row.uuid()) ? RowPattern.MATCH_BYTES : 0));
             return true;
         }));
         if (rows.isEmpty()) {
@@ -83,15 +85,19 @@ final class LogSearch implements Archive.Visitor {
 
     @Override
     public boolean transaction(ArchivedTransaction transaction, RowParser parser) {
-        List<RowDelta> changed = !request.isOfClient(transaction.provenance()) ? List.of() : request.ofTable(transaction.rows(parser)).stream()
-                .filter(row -> pattern == null || rows.contains(row.uuid()) && pattern.covers(row.table())).toList();
-        List<RowDelta> shown = folded == null ? changed : changed.stream().filter(row -> folded.essence(row) != null).toList();
-        hasMore = !changed.isEmpty() && (count == request.limit() || foldedCount == FOLDED_LIMIT_TRANSACTIONS);
-        if (hasMore || changed.isEmpty()) {
+        boolean[] isChanged = {false};
+        Stream<RowDelta> changed = !request.isOfClient(transaction.provenance()) ? Stream.empty() : transaction.rows(parser,
+                row -> request.isOfTable(row) && (pattern == null || rows.contains(row.uuid()) && pattern.covers(row.table())));
+        Report.Entry entry = Report.Entry.of(transaction, changed.filter(row -> {
+            isChanged[0] = true;
+            return folded == null || folded.essence(row) != null;
+        }), pattern == null ? 0 : request.limit(), archive.memory());
+        hasMore = isChanged[0] && (count == request.limit() || foldedCount == FOLDED_LIMIT_TRANSACTIONS);
+        if (hasMore || !isChanged[0]) {
             return !hasMore;
-        } else if (!shown.isEmpty()) {
+        } else if (entry.rowCount() > 0) {
             count++;
-            newestFirst.add(Report.Entry.of(transaction, shown, pattern == null ? 0 : request.limit()));
+            newestFirst.add(entry);
         } else {
             foldedCount++;
             Report.Fold later = !newestFirst.isEmpty() && newestFirst.getLast() instanceof Report.Fold ? (Report.Fold) newestFirst.removeLast()

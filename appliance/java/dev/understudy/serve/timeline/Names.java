@@ -1,5 +1,7 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.schema.BaseType;
 import dev.understudy.data.schema.ColumnType;
 import dev.understudy.data.schema.TableSchema;
@@ -7,9 +9,12 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
+import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
 import dev.understudy.store.archive.RowDelta;
+import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowLabels;
+import dev.understudy.store.archive.RowParser;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,11 +32,18 @@ public final class Names {
     private static final int SEARCH_LIMIT_ROWS = 200;
     /** How many elements of a value are shown as text. */
     static final int ELEMENTS_LIMIT = 20;
+    /** What a row takes in one of the maps, without the characters of its name. */
+    private static final int ENTRY_BYTES = 96;
 
     private final Map<UuidAtom, String> names = new HashMap<>();
     /** The rows that have no name yet, with their tables. */
     private final Map<UuidAtom, String> wanted = new LinkedHashMap<>();
     private final Map<TableSchema, RowLabels> labels = new HashMap<>();
+    private final Reservation memory;
+
+    Names(Reservation memory) {
+        this.memory = memory;
+    }
 
     /** Null if the row has none, or it was not found. */
     public String of(UuidAtom row) {
@@ -51,13 +63,23 @@ public final class Names {
         }
     }
 
+    /** The same for the wanted rows of a transaction. */
+    void learnWanted(ArchivedTransaction transaction, RowParser parser) {
+        transaction.rows(parser, this::isWanted).forEach(row -> learn(List.of(row)));
+    }
+
+    boolean isWanted(RowKey row) {
+        return wanted.containsKey(row.uuid());
+    }
+
     private void found(UuidAtom row, String name) {
-        wanted.remove(row);
+        memory.grow((wanted.remove(row) != null || names.containsKey(row) ? 0 : ENTRY_BYTES) + (name == null || names.containsKey(row) ? 0 : name.length()));
         names.put(row, name);
     }
 
     void want(String table, UuidAtom row) {
-        if (!names.containsKey(row)) {
+        if (!names.containsKey(row) && !wanted.containsKey(row)) {
+            memory.grow(ENTRY_BYTES);
             wanted.put(row, table);
         }
     }
@@ -83,7 +105,17 @@ public final class Names {
         });
     }
 
-    /** Looks for the wanted rows in the present database, and then for their deletions. A damaged archive only leaves rows unnamed here. */
+    /** Finds the names that the entries among some items need. It does not fail, because a change may have been committed. */
+    void find(List<Report.Item> items, Supplier<Contents> present, Archive archive) {
+        try {
+            items.stream().filter(Report.Entry.class::isInstance).forEach(item -> want((Report.Entry) item));
+            resolve(present, archive);
+        } catch (NoRoomException e) {
+            wanted.clear();
+        }
+    }
+
+    /** Looks for the wanted rows in the present database, and then for their deletions. Damage or a lack of memory only leaves rows unnamed here. */
     void resolve(Supplier<Contents> present, Archive archive) {
         try {
             Set<String> tables = Set.copyOf(wanted.values());
@@ -97,11 +129,11 @@ public final class Names {
             List<Archive.Clue> clues = wanted.keySet().stream().limit(SEARCH_LIMIT_ROWS).map(Archive.Clue::ofRow).toList();
             if (!clues.isEmpty()) {
                 archive.scan(archive.start(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (transaction, parser) -> {
-                    learn(transaction.rows(parser).stream().filter(row -> wanted.containsKey(row.uuid())).toList());
+                    learnWanted(transaction, parser);
                     return !wanted.isEmpty();
                 }));
             }
-        } catch (ArchiveException e) {
+        } catch (ArchiveException | NoRoomException e) {
             wanted.clear();
         }
     }

@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.AccessControl;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
@@ -30,18 +31,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The transaction of an undo or a restore. It takes the way of a client's transaction, so a cluster's follower forwards it. */
 final class OperatorTransaction implements PendingTransaction.Client {
     private static final int ANSWER_LIMIT_SECONDS = 120;
     /** A guard for a weak reference reads a whole table on the writer. Beyond this, only the last rehearsal finds a new reference. */
     private static final long GUARD_LIMIT_ROWS = 500_000;
+    /** How often the text exists while its buffer grows, and what a row takes while the transaction is executed. */
+    private static final int TEXT_COPIES = 3;
+    private static final int ROW_BYTES = 300;
     private static final String UNKNOWN = "it is not known whether the change was committed; check with \"understudy log\" on the active server or leader";
 
     private final ServedDatabase database;
     private final Leader leader;
     private final String origin;
     private final JsonRpcMessage request;
+    private final Reservation memory;
+    private final int rowCount;
     /** Null if the outcome is unknown. */
     private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
     private volatile boolean isWithdrawn;
@@ -76,22 +83,32 @@ final class OperatorTransaction implements PendingTransaction.Client {
         this.database = database;
         this.leader = leader;
         this.origin = origin;
+        this.memory = plan.memory();
         JsonWriter text = new JsonWriter();
+        Reservation textMemory = memory.part();
+        Runnable charge = () -> textMemory.resize((long) TEXT_COPIES * text.length());
         JsonRpcWriter.beginRequest(text, PendingTransaction.OPERATOR_ID, "transact");
         text.beginArray().value(database.name());
         List<RowDifference> rows = plan.deltas().stream().map(RowDelta::key)
                 .map(row -> new RowDifference(row.table(), row.uuid(), plan.now(row), plan.then(row))).toList();
-        if (guarded != null) {
-            rows.forEach(row -> row.writeGuard(text, plan.bookkeeping().essence(row.table(), row.before())));
+        this.rowCount = rows.size();
+        for (RowDifference row : guarded == null ? List.<RowDifference>of() : rows) {
+            row.writeGuard(text, plan.bookkeeping().essence(row.table(), row.before()));
+            charge.run();
         }
-        rows.forEach(row -> row.writeOperations(text));
-        if (guarded != null) {
-            guarded.tables().forEach(table -> guardWeakReferences(table, plan, text));
+        for (RowDifference row : rows) {
+            row.writeOperations(text);
+            charge.run();
+        }
+        for (TableSnapshot table : guarded == null ? List.<TableSnapshot>of() : guarded.tables()) {
+            guardWeakReferences(table, plan, text);
+            charge.run();
         }
         text.beginObject().name("op").value("comment").name("comment").value(comment).endObject();
         text.beginObject().name("op").value("commit").name("durable").value(true).endObject().endArray();
         JsonRpcWriter.endRequest(text);
         this.request = JsonRpcMessage.parse(text.toByteArray());
+        textMemory.resize(text.length());
     }
 
     /** Fails the transaction if a row of a table has come to refer to a deleted row. */
@@ -113,12 +130,23 @@ final class OperatorTransaction implements PendingTransaction.Client {
 
     /** Executes it on the writer and reverts it, unseen. Returns what it would change, with garbage collection and dropped weak references. */
     Changes rehearse() throws RefusedException {
+        try (Reservation trial = memory.part()) {
+            trial.grow(request.workBytes() + (long) rowCount * ROW_BYTES);
+            // The database may collect many more rows than the plan has.
+            return rehearse(EffortLimit.ofMemory(trial.bytes() + trial.roomBytes()));
+        }
+    }
+
+    private Changes rehearse(EffortLimit effort) throws RefusedException {
         JsonWriter results = new JsonWriter();
+        AtomicBoolean isTooLarge = new AtomicBoolean();
         Execution execution = database.model().execution();
         CompletableFuture<Changes> effects = CompletableFuture.supplyAsync(() -> {
             Database contents = execution.transactor().database();
-            TransactionContext context = new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, EffortLimit.UNLIMITED);
-            if (!(TransactRequest.execute(contents, context, request.params(), results) instanceof TransactOutcome.Committed committed)) {
+            TransactionContext context = new TransactionContext(false, false, lock -> false, AccessControl.NONE, 0, effort);
+            TransactOutcome outcome = TransactRequest.execute(contents, context, request.params(), results);
+            isTooLarge.set(outcome instanceof TransactOutcome.TooLong);
+            if (!(outcome instanceof TransactOutcome.Committed committed)) {
                 return Changes.NONE;
             }
             contents.revert(committed.changes());
@@ -126,6 +154,8 @@ final class OperatorTransaction implements PendingTransaction.Client {
         }, execution::executeLong).completeOnTimeout(null, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS);
         if (effects.join() == null) {
             throw new ArchiveException("nothing was changed: the database does not respond; see \"understudy status\"");
+        } else if (isTooLarge.get()) {
+            throw memory.refusal(memory.roomBytes() + 1);
         }
         requireSuccess(new JsonReader(results.toByteArray()));
         return effects.join();

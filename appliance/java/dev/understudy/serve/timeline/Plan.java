@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.schema.BaseType;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.TableSchema;
@@ -30,7 +31,13 @@ import java.util.stream.Stream;
 
 /** The rows that an undo or a restore changes, as they are now and as they will be. Null stands for a row that is not there. Used by one thread. */
 final class Plan {
+    /** What a row takes in the plan and in its checks, beside the values that change: in all, and for each column. */
+    private static final int ROW_BYTES = 500;
+    private static final int COLUMN_BYTES = 16;
+    private static final int REMARK_BYTES = 250;
+
     private final Contents present;
+    private final Reservation memory;
     private final Bookkeeping bookkeeping;
     private final Map<RowKey, Datum[]> now;
     private final Map<RowKey, Datum[]> then = new LinkedHashMap<>();
@@ -61,15 +68,23 @@ final class Plan {
     }
 
     /** Starts with no change. */
-    Plan(Contents present, Bookkeeping bookkeeping, List<RowKey> rows) {
+    Plan(Contents present, Bookkeeping bookkeeping, List<RowKey> rows, Reservation memory) {
+        Set<RowKey> distinct = new HashSet<>(rows);
+        memory.grow(distinct.stream().mapToLong(row -> ROW_BYTES + (long) COLUMN_BYTES * row.table().columns().size()).sum());
+        this.memory = memory;
         this.present = present;
         this.bookkeeping = bookkeeping;
-        this.now = present.find(new HashSet<>(rows));
+        this.now = present.find(distinct);
         rows.forEach(row -> then.put(row, now.get(row)));
     }
 
     Contents present() {
         return present;
+    }
+
+    /** For whatever lasts as long as the plan. */
+    Reservation memory() {
+        return memory;
     }
 
     Bookkeeping bookkeeping() {
@@ -122,7 +137,9 @@ final class Plan {
     }
 
     void remark(Kind kind, RowKey row, ColumnSchema column, String text, RowKey other) {
-        remarks.add(new Remark(kind, row, column, text, other));
+        if (remarks.add(new Remark(kind, row, column, text, other))) {
+            memory.grow(REMARK_BYTES);
+        }
     }
 
     /** Goes through some tables as they will be. */

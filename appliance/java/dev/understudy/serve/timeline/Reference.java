@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.schema.BaseType;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
  * @param element the UUID, or the pair that holds it
  */
 record Reference(ColumnSchema column, Datum element, RowKey target, boolean isStrong) {
+    /** What the key of a row takes in two sets. */
+    static final int KEY_BYTES = 104;
+
     /** @param columns may be null, and so may each of them */
     static List<Reference> all(DatabaseSchema schema, TableSchema table, Datum[] columns) {
         List<Reference> all = new ArrayList<>();
@@ -48,11 +52,20 @@ record Reference(ColumnSchema column, Datum element, RowKey target, boolean isSt
     }
 
     /** Some rows, and all that they own now. */
-    static Set<RowKey> withOwned(Contents contents, Set<RowKey> rows) {
+    static Set<RowKey> withOwned(Contents contents, Set<RowKey> rows, Reservation memory) {
         Set<RowKey> family = new HashSet<>(rows);
         for (Set<RowKey> last = rows; !last.isEmpty(); ) {
-            last = contents.find(last).entrySet().stream().flatMap(row -> all(contents.schema(), row.getKey().table(), row.getValue()).stream())
-                    .filter(Reference::owns).map(Reference::target).filter(family::add).collect(Collectors.toSet());
+            Set<RowKey> owners = last;
+            Set<RowKey> owned = new HashSet<>();
+            contents.forEachRow(owners.stream().map(RowKey::table).collect(Collectors.toSet())::contains, (table, row) -> {
+                if (owners.contains(new RowKey(table, row.uuid()))) {
+                    List<RowKey> more = all(contents.schema(), table, row.copyColumns()).stream().filter(Reference::owns).map(Reference::target)
+                            .filter(family::add).toList();
+                    memory.grow((long) more.size() * KEY_BYTES);
+                    owned.addAll(more);
+                }
+            });
+            last = owned;
         }
         return family;
     }

@@ -21,6 +21,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
     /** How many rows in the way are named, and how many transactions for each. */
     private static final int NAMED_ROWS = 20;
     private static final int NAMED_TRANSACTIONS = 3;
+    private static final int NOTICE_BYTES = 400;
 
     private static Stream<RowKey> rows(Plan.Remark remark) {
         return Stream.of(remark.row(), remark.other()).filter(Objects::nonNull);
@@ -28,6 +29,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
 
     private List<Plan.Remark> named(Collection<Plan.Remark> remarks, int limit) {
         List<Plan.Remark> named = remarks.stream().sorted(Comparator.comparing(Plan.Remark::kind)).limit(limit).toList();
+        plan.memory().grow((long) named.size() * NOTICE_BYTES);
         named.stream().flatMap(RemarkText::rows).forEach(row -> names.want(row.table().name(), row.uuid()));
         names.resolve(plan::present, archive);
         return named;
@@ -71,7 +73,7 @@ record RemarkText(Archive archive, Request request, Plan plan, Names names) {
         RowConverter converter = new RowConverter(archive, new RowParser(plan.present().schema()));
         List<Archive.Clue> clues = rows(conflict).map(row -> Archive.Clue.ofRow(row.uuid())).toList();
         archive.scan(target.since(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (transaction, _) -> {
-            if (!target.isChosen(transaction) && converter.rows(transaction).stream().anyMatch(row -> touches(row, conflict))) {
+            if (!target.isChosen(transaction) && converter.rows(transaction).anyMatch(row -> touches(row, conflict))) {
                 found.add(ReportText.heading(transaction.id(), transaction.provenance(), request.times()));
             }
             return found.size() < NAMED_TRANSACTIONS;

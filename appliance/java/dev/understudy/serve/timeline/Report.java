@@ -1,16 +1,22 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.RowDelta;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The answer to a command about the past, before it is formatted. */
 public record Report(Request.Kind kind, String database, List<Item> items, Names names, TimeText times) {
     /** How many rows of a table are named in a summary. */
     private static final int EXAMPLES = 3;
+    /** What an entry takes without its rows and its comment. */
+    private static final int ENTRY_BYTES = 600;
 
     public sealed interface Item {}
 
@@ -31,24 +37,45 @@ public record Report(Request.Kind kind, String database, List<Item> items, Names
      * @param rows those that are shown with their values
      */
     public record Entry(String id, Provenance provenance, List<Count> counts, List<RowDelta> rows) implements Item {
-        /** @param limit how many of the rows are shown with their values */
-        static Entry of(ArchivedTransaction transaction, List<RowDelta> rows, int limit) {
-            List<RowDelta> sorted = rows.stream().sorted(Comparator.comparing((RowDelta row) -> row.table().name()).thenComparing(RowDelta::action)).toList();
-            List<Count> counts = new ArrayList<>();
-            for (int from = 0, to = 1; from < sorted.size(); to++) {
-                RowDelta first = sorted.get(from);
-                if (to == sorted.size() || sorted.get(to).table() != first.table() || !sorted.get(to).action().equals(first.action())) {
-                    counts.add(new Count(first.table().name(), first.action(), to - from, List.copyOf(sorted.subList(from, Math.min(to, from + EXAMPLES)))));
-                    from = to;
-                }
+        /**
+         * Keeps only the rows that are shown.
+         *
+         * @param limit how many of the rows are shown with their values
+         * @param memory is charged for the entry
+         */
+        static Entry of(ArchivedTransaction transaction, Stream<RowDelta> rows, int limit, Reservation memory) {
+            Map<RowDelta, Group> groups = new TreeMap<>(Comparator.comparing((RowDelta row) -> row.table().name()).thenComparing(RowDelta::action));
+            try (Reservation candidates = memory.part()) {
+                rows.forEach(row -> {
+                    Group group = groups.computeIfAbsent(row, _ -> new Group());
+                    if (++group.count <= Math.max(limit, EXAMPLES)) {
+                        candidates.grow(row.footprintBytes());
+                        group.first.add(row);
+                    }
+                });
             }
-            return new Entry(transaction == null ? null : transaction.id(), transaction == null ? null : transaction.provenance(), counts,
-                    List.copyOf(sorted.subList(0, Math.min(limit, sorted.size()))));
+            List<Count> counts = groups.entrySet().stream().map(group -> new Count(group.getKey().table().name(), group.getKey().action(),
+                    group.getValue().count, group.getValue().first.stream().limit(EXAMPLES).toList())).toList();
+            Entry entry = new Entry(transaction == null ? null : transaction.id(), transaction == null ? null : transaction.provenance(), counts,
+                    groups.values().stream().flatMap(group -> group.first.stream()).limit(limit).toList());
+            memory.grow(counts.isEmpty() ? 0 : entry.footprintBytes());
+            return entry;
+        }
+
+        private long footprintBytes() {
+            return ENTRY_BYTES + (provenance == null ? 0 : 2L * provenance.comment().length())
+                    + Stream.concat(rows.stream(), counts.stream().flatMap(count -> count.examples().stream())).mapToLong(RowDelta::footprintBytes).sum();
         }
 
         int rowCount() {
             return counts.stream().mapToInt(Count::rows).sum();
         }
+    }
+
+    /** The rows of one table and action, while an entry is built. */
+    private static final class Group {
+        private final List<RowDelta> first = new ArrayList<>();
+        private int count;
     }
 
     /** How many rows of a table were inserted, changed or deleted. */

@@ -8,22 +8,30 @@ import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.record.ExactDatumWriter;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.function.IntConsumer;
 
 /** Formats a {@link Report} for scripts, as understudy(8) describes it. */
 final class ReportJson {
     private ReportJson() {
     }
 
-    static String of(Report report) {
+    /** @param growth is told by how much the text grows, row by row */
+    static String of(Report report, IntConsumer growth) {
         JsonWriter out = new JsonWriter().beginObject().name("database").value(report.database()).name("entries").beginArray();
+        int[] toldLength = {0};
+        Runnable afterPart = () -> {
+            growth.accept(out.length() - toldLength[0]);
+            toldLength[0] = out.length();
+        };
         for (Report.Item item : report.items()) {
             out.beginObject();
             switch (item) {
                 case Report.Notice notice -> out.name("type").value(notice.type()).name("text").value(notice.text());
                 case Report.Fold fold -> out.name("type").value("fold").name("text").value(fold.text());
-                case Report.Entry entry -> write(entry, report.names(), out);
+                case Report.Entry entry -> write(entry, report.names(), out, afterPart);
             }
             out.endObject();
+            afterPart.run();
         }
         return escapeControls(out.endArray().endObject().toString()) + "\n";
     }
@@ -42,7 +50,7 @@ final class ReportJson {
         return text.toString();
     }
 
-    private static void write(Report.Entry entry, Names names, JsonWriter out) {
+    private static void write(Report.Entry entry, Names names, JsonWriter out, Runnable afterRow) {
         out.name("type").value(entry.id() == null ? "changes" : "transaction");
         if (entry.id() != null) {
             Provenance provenance = entry.provenance();
@@ -62,6 +70,7 @@ final class ReportJson {
             write("old", row, row.removed(), out);
             write("new", row, row.added(), out);
             out.endObject();
+            afterRow.run();
         }
         out.endArray();
     }

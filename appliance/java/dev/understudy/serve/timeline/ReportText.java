@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,20 +27,25 @@ public record ReportText(Report report) {
     private static final String INDENT = "    ";
     private static final int COMMENT_LIMIT_CHARACTERS = 140;
 
-    public String text() {
-        List<String> lines = new ArrayList<>();
+    /** @param growth is told the length of each line before it is kept */
+    String text(IntConsumer growth) {
+        StringBuilder text = new StringBuilder();
+        Consumer<String> lines = line -> {
+            growth.accept(line.length() + 1);
+            text.append(ClientIdentity.printable(line)).append('\n');
+        };
         for (Report.Item item : report.items()) {
             switch (item) {
-                case Report.Notice notice -> lines.add("-- " + notice.text());
-                case Report.Fold fold -> lines.add("-- " + fold.text());
-                case Report.Entry entry when entry.id() == null -> lines.addAll(body(entry));
+                case Report.Notice notice -> lines.accept("-- " + notice.text());
+                case Report.Fold fold -> lines.accept("-- " + fold.text());
+                case Report.Entry entry when entry.id() == null -> body(entry, lines);
                 case Report.Entry entry -> {
-                    lines.add(heading(entry.id(), entry.provenance(), report.times()));
-                    body(entry).forEach(line -> lines.add(INDENT + line));
+                    lines.accept(heading(entry.id(), entry.provenance(), report.times()));
+                    body(entry, line -> lines.accept(INDENT + line));
                 }
             }
         }
-        return lines.stream().map(line -> ClientIdentity.printable(line) + "\n").collect(Collectors.joining());
+        return text.toString();
     }
 
     static String heading(String id, Provenance provenance, TimeText times) {
@@ -56,21 +63,19 @@ public record ReportText(Report report) {
                 : comment.substring(0, headLength) + " ... " + comment.substring(comment.length() - COMMENT_LIMIT_CHARACTERS + headLength);
     }
 
-    /** The comment, the summary and the rows. */
-    public List<String> body(Report.Entry entry) {
-        List<String> lines = new ArrayList<>();
+    /** The comment, the summary and the rows. The caller makes each line printable. */
+    public void body(Report.Entry entry, Consumer<String> lines) {
         if (entry.provenance() != null && !entry.provenance().comment().isEmpty()) {
             String comment = new JsonWriter().value(entry.provenance().comment()).toString();
-            lines.add("comment: " + (report.kind() == Request.Kind.SHOW ? comment : brief(comment)));
+            lines.accept("comment: " + (report.kind() == Request.Kind.SHOW ? comment : brief(comment)));
         }
         if (entry.rows().size() != 1 || entry.rowCount() != 1) {
-            entry.counts().forEach(count -> lines.add(summary(count)));
+            entry.counts().forEach(count -> lines.accept(summary(count)));
         }
         entry.rows().forEach(row -> addRow(row, lines));
         if (!entry.rows().isEmpty() && entry.rows().size() < entry.rowCount()) {
-            lines.add("and " + (entry.rowCount() - entry.rows().size()) + " more rows; raise --limit to see them");
+            lines.accept("and " + (entry.rowCount() - entry.rows().size()) + " more rows; raise --limit to see them");
         }
-        return lines.stream().map(ClientIdentity::printable).toList();
     }
 
     private String summary(Report.Count count) {
@@ -86,11 +91,11 @@ public record ReportText(Report report) {
         return table + " " + (names.of(uuid) == null ? uuid.toString() : names.of(uuid) + " (" + uuid + ")");
     }
 
-    private void addRow(RowDelta row, List<String> lines) {
-        lines.add(row.action() + " " + row(row.table().name(), row.uuid(), report.names()));
+    private void addRow(RowDelta row, Consumer<String> lines) {
+        lines.accept(row.action() + " " + row(row.table().name(), row.uuid(), report.names()));
         for (ColumnSchema column : row.table().columns()) {
             if (row.concerns(column)) {
-                lines.add(INDENT + column.name() + ": " + change(row, column));
+                lines.accept(INDENT + column.name() + ": " + change(row, column));
             }
         }
     }

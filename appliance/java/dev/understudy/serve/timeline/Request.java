@@ -3,11 +3,10 @@ package dev.understudy.serve.timeline;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.store.archive.ArchiveException;
-import dev.understudy.store.archive.RowDelta;
+import dev.understudy.store.archive.RowKey;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -154,8 +153,8 @@ public final class Request {
         return option("client") == null || ClientIdentity.matches(provenance.client(), option("client"));
     }
 
-    /** The rows of the tables that were asked for, or all. */
-    List<RowDelta> ofTable(Collection<RowDelta> rows) {
-        return rows.stream().filter(row -> selected.isEmpty() || selected.stream().anyMatch(pattern -> pattern.covers(row.table()))).toList();
+    /** Whether a row is of a table that was asked for, or none was. */
+    boolean isOfTable(RowKey row) {
+        return selected.isEmpty() || selected.stream().anyMatch(pattern -> pattern.covers(row.table()));
     }
 }

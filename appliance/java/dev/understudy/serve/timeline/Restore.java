@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.monitor.Commit;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
@@ -9,6 +10,7 @@ import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
+import dev.understudy.store.archive.ContentsComparison;
 import dev.understudy.store.archive.NetDeltas;
 import dev.understudy.store.archive.PastContents;
 import dev.understudy.store.archive.Point;
@@ -21,7 +23,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The changes that lead from a running database back to a point of its archive. */
-final class Restore implements Revision.Target {
+final class Restore implements Revision.Target, AutoCloseable {
     private final ServedDatabase database;
     private final String moment;
     /** 0 if the operator gave an id. */
@@ -33,7 +35,9 @@ final class Restore implements Revision.Target {
     /** Whether the changes were summed up from the archive alone, without a look at the database. */
     private final boolean isUnchecked;
 
-    Restore(Moments moments, String to, ServedDatabase database) {
+    /** @param isNarrow whether to leave out the changes that the request's selection cannot need, as far as the archive can tell them */
+    Restore(Moments moments, Request request, ServedDatabase database, boolean isNarrow) {
+        String to = request.option("to");
         Archive archive = moments.archive();
         this.database = database;
         this.point = moments.surviving(moments.after(to), to);
@@ -41,11 +45,18 @@ final class Restore implements Revision.Target {
         this.moment = dateMs == 0 ? to : Instant.ofEpochMilli(dateMs).toString();
         RowParser parser = new RowParser(database.schema());
         Commit archived = database.history().find(archive.segments().getLast().after());
-        NetDeltas direct = archived == null ? null : Timeline.netChanges(archive, archive.end(), point, parser);
+        NetDeltas direct = archived == null ? null : Timeline.netChanges(archive, archive.end(), point, parser,
+                isNarrow ? () -> new RelatedRows(archive, point, request, Contents.of(Revision.moment(database).snapshot()))::contains : null);
         HistorySnapshot present = direct == null ? Revision.moment(database) : null;
         isUnchecked = direct != null;
         base = direct == null ? present.commit() : archived;
-        back = direct == null ? PastContents.read(archive, point, parser, Contents.of(present.snapshot())::changesTo) : direct;
+        back = direct == null ? PastContents.read(archive, point, parser,
+                past -> ContentsComparison.changes(Contents.of(present.snapshot()), past, archive.memory())) : direct;
+    }
+
+    @Override
+    public void close() {
+        back.close();
     }
 
     @Override
@@ -64,24 +75,24 @@ final class Restore implements Revision.Target {
     }
 
     @Override
-    public List<Revision.Step> steps(HistorySnapshot now) {
-        NetDeltas all = new NetDeltas();
+    public List<Revision.Step> steps(HistorySnapshot now, Reservation memory) {
+        NetDeltas all = new NetDeltas(memory);
         for (HistoryCursor.Step step : new HistoryCursor(database.history(), base).peek(now.commit()).list().reversed()) {
             if (dateMs != 0 && (step.provenance() == null || step.provenance().dateMs() <= dateMs && !step.changes().isEmpty())) {
                 throw new ArchiveException("nothing was changed: this server had not yet received all transactions up to the --to time; try again");
             }
             all.takeBack(RowDelta.of(step.changes()));
         }
-        all.add(back.rows());
+        List<RowDelta> rows = all.followedBy(back);
         if (isUnchecked) {
-            requireMatch(all, now);
+            requireMatch(rows, now);
         }
-        return List.of(new Revision.Step(moment, all.rows()));
+        return List.of(new Revision.Step(moment, rows));
     }
 
-    private static void requireMatch(NetDeltas all, HistorySnapshot now) {
-        Map<RowKey, Datum[]> present = Contents.of(now.snapshot()).find(all.rows().stream().map(RowDelta::key).collect(Collectors.toSet()));
-        for (RowDelta row : all.rows()) {
+    private static void requireMatch(List<RowDelta> rows, HistorySnapshot now) {
+        Map<RowKey, Datum[]> present = Contents.of(now.snapshot()).find(rows.stream().map(RowDelta::key).collect(Collectors.toSet()));
+        for (RowDelta row : rows) {
             if (row.obstacle(present.get(row.key())) != null) {
                 throw new ArchiveException("nothing was changed: row " + row.uuid() + " of " + row.table().name()
                         + " does not match the archive; run \"understudy verify\"");

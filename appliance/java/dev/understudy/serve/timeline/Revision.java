@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.monitor.HistoryCursor;
 import dev.understudy.data.monitor.HistorySnapshot;
@@ -29,6 +30,9 @@ import java.util.stream.Stream;
 
 /** The commands undo and restore on a running database: plans the change, tries it, and commits it if that was asked for. */
 final class Revision {
+    /** The type of the last notice, if the database was changed. */
+    static final String COMMITTED = "committed";
+
     /** How often a change is planned again because one of its rows changed at that moment. */
     private static final int ATTEMPTS_LIMIT = 10;
     private static final int MOMENT_LIMIT_MS = 30_000;
@@ -54,8 +58,8 @@ final class Revision {
         /** Whether the operator has named a transaction, so that it is not in the way. */
         boolean isChosen(ArchivedTransaction transaction);
 
-        /** The changes to make, in their order. */
-        List<Step> steps(HistorySnapshot now);
+        /** The changes to make, in their order. The memory is that of one attempt. */
+        List<Step> steps(HistorySnapshot now, Reservation memory);
     }
 
     /** @param id of the transaction that the changes take back */
@@ -90,8 +94,8 @@ final class Revision {
 
     private List<Report.Item> repeat(Target target) {
         for (int attempt = 1; ; attempt++) {
-            try {
-                return attempt(target);
+            try (Reservation memory = archive.memory().part()) {
+                return attempt(target, memory);
             } catch (OperatorTransaction.RefusedException e) {
                 if (!e.isOutdated() || attempt == ATTEMPTS_LIMIT) {
                     throw refusal(e);
@@ -111,11 +115,12 @@ final class Revision {
         leader.catchUp(RESERVE_MS + 2 * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
-    private List<Report.Item> attempt(Target target) throws OperatorTransaction.RefusedException {
+    private List<Report.Item> attempt(Target target, Reservation memory) throws OperatorTransaction.RefusedException {
         HistorySnapshot now = moment(database);
-        List<Step> steps = target.steps(now);
+        List<Step> steps = target.steps(now, memory);
+        archive.releaseText();
         List<RowDelta> changes = steps.stream().flatMap(step -> step.changes.stream()).toList();
-        Plan plan = new Plan(Contents.of(now.snapshot()), bookkeeping, changes.stream().map(RowDelta::key).toList());
+        Plan plan = new Plan(Contents.of(now.snapshot()), bookkeeping, changes.stream().map(RowDelta::key).toList(), memory);
         steps.forEach(step -> step.changes.forEach(change -> plan.apply(change, step.id)));
         SortedSet<String> kept = plan.keepStatus(changes);
         names.learn(changes);
@@ -136,12 +141,13 @@ final class Revision {
         OperatorTransaction transaction = new OperatorTransaction(database, leader, plan, !isWhole || isConfirmed() ? now.snapshot() : null,
                 target.comment(), origin);
         List<RowDelta> effects = RowDelta.of(transaction.rehearse());
+        memory.grow(effects.stream().mapToLong(RowDelta::footprintBytes).sum());
         if (!isWhole) {
             noteDeviations(plan, effects);
             requireNoConflict(plan, text, target);
         }
         names.learn(effects);
-        List<Report.Item> items = new ArrayList<>(effects.isEmpty() ? List.of() : List.of(Report.Entry.of(null, effects, request.limit())));
+        List<Report.Item> items = new ArrayList<>(effects.isEmpty() ? List.of() : List.of(Report.Entry.of(null, effects.stream(), request.limit(), memory)));
         List<Report.Notice> notices = text.notices();
         if (effects.isEmpty() && !notices.isEmpty()) {
             throw new ArchiveException(notices.stream().map(notice -> ClientIdentity.printable(notice.text()))
@@ -238,6 +244,6 @@ final class Revision {
                         + (fingerprint(RowDelta.of(step.changes())) == fingerprint(effects) ? ""
                                 : "; warning: a client wrote at the same moment, so check the effects with \"understudy show\""))
                 .findFirst().orElse("");
-        return List.of(new Report.Notice("committed", comment + " is committed" + id));
+        return List.of(new Report.Notice(COMMITTED, comment + " is committed" + id));
     }
 }

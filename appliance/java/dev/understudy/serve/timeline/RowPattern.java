@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
@@ -12,7 +13,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
@@ -23,6 +23,9 @@ import java.util.function.BiPredicate;
  * @param label as in {@link RowLabels}, or a UUID; null for all rows of the table
  */
 record RowPattern(String table, String label) {
+    /** What a row takes in a search: its key in a set, and a clue. */
+    static final int MATCH_BYTES = 200;
+
     static RowPattern parse(String text) {
         String[] parts = text.split("/", 2);
         if (parts.length == 2 ? parts[0].isEmpty() || parts[1].isEmpty() : UuidAtom.parse(text) == null) {
@@ -41,11 +44,16 @@ record RowPattern(String table, String label) {
     }
 
     /** Without a table, it reads only the tables that have names. */
-    Set<RowKey> find(Contents contents) {
+    Set<RowKey> find(Contents contents, Reservation memory) {
         BiPredicate<RowKey, Datum[]> matcher = matcher();
         Set<RowKey> found = new HashSet<>();
-        contents.forEachRow(schema -> covers(schema) && (table != null || schema.column("name") != null), (schema, row) ->
-                Optional.of(new RowKey(schema, row.uuid())).filter(key -> matcher.test(key, row.copyColumns())).ifPresent(found::add));
+        contents.forEachRow(schema -> covers(schema) && (table != null || schema.column("name") != null), (schema, row) -> {
+            RowKey key = new RowKey(schema, row.uuid());
+            if (matcher.test(key, row.copyColumns())) {
+                memory.grow(MATCH_BYTES);
+                found.add(key);
+            }
+        });
         return found;
     }
 

@@ -56,13 +56,13 @@ record Selection(Plan plan, Request request, Names names) {
             Set<RowKey> found = plan.rows().stream().filter(row -> matcher.test(row, plan.then(row))
                     || pattern.covers(row.table()) && pattern.label().equals(names.of(row.uuid()))).collect(Collectors.toCollection(HashSet::new));
             if (pattern.label() != null) {
-                found.addAll(pattern.find(plan.present()));
+                found.addAll(pattern.find(plan.present(), plan.memory()));
                 if (found.isEmpty()) {
                     throw new ArchiveException("nothing was changed: there is no row called '" + pattern.label() + "', now or among the rows to bring back"
                             + "; check the table and the name with: understudy log");
                 }
             }
-            rows.addAll(pattern.label() == null ? found : Reference.withOwned(plan.present(), found));
+            rows.addAll(pattern.label() == null ? found : Reference.withOwned(plan.present(), found, plan.memory()));
         }
         return rows;
     }

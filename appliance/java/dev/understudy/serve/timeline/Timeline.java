@@ -1,6 +1,11 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
+import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.ClientIdentity;
+import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
@@ -9,10 +14,12 @@ import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchivedTransaction;
 import dev.understudy.store.archive.Contents;
+import dev.understudy.store.archive.ContentsComparison;
 import dev.understudy.store.archive.NetDeltas;
 import dev.understudy.store.archive.PastContents;
 import dev.understudy.store.archive.Point;
 import dev.understudy.store.archive.RowDelta;
+import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowParser;
 import dev.understudy.store.archive.Segment;
 import dev.understudy.store.disk.FileLocks;
@@ -22,6 +29,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Carries out one command about the past of a database. Failures are {@link ArchiveException}s. It waits for the disk. Used by one thread. */
@@ -31,6 +42,8 @@ public final class Timeline {
     /** Precedes the fingerprint of a plan. */
     public static final String CONFIRMATION = "to commit exactly this: --yes --plan=";
     public static final String PLAN_CHANGED = "nothing was changed: the plan differs from the one that was confirmed";
+    /** How often the text of an answer exists on its way to the control socket. */
+    private static final int TEXT_COPIES = 7;
 
     private final Archive archive;
     /** Null without a server. */
@@ -39,14 +52,18 @@ public final class Timeline {
     private final String lag;
     /** Null unless the command may change the database. */
     private final Leader leader;
-    private final Names names = new Names();
+    /** Is charged for the old rows that a snapshot of the database keeps. Null without a server. */
+    private final Account pins;
+    private final Names names;
     private Contents present;
 
-    Timeline(Archive archive, ServedDatabase database, String lag, Leader leader) {
+    Timeline(Archive archive, ServedDatabase database, String lag, Leader leader, Account pins) {
         this.archive = archive;
         this.database = database;
         this.lag = lag;
         this.leader = leader;
+        this.pins = pins;
+        this.names = new Names(archive.memory());
     }
 
     /** For an archive alone, which may be a copy. */
@@ -56,7 +73,7 @@ public final class Timeline {
 
     /** @param lag null if its server has just confirmed that it is up to date */
     public static Timeline of(Path directory, String lag) {
-        return new Timeline(Archive.open(directory), null, lag, null);
+        return new Timeline(Archive.open(directory), null, lag, null, null);
     }
 
     private Moments moments(Request request) {
@@ -69,8 +86,30 @@ public final class Timeline {
 
     /** The answer as text or JSON. */
     public String answer(Request request) {
+        return answer(request, Reservation.unlimited());
+    }
+
+    /** @param memory is charged for the text */
+    String answer(Request request, Reservation memory) {
         Report report = report(request, false);
-        return request.option("json") == null ? new ReportText(report).text() : ReportJson.of(report);
+        archive.releaseText();
+        try {
+            return format(report, request, length -> memory.grow((long) TEXT_COPIES * length));
+        } catch (NoRoomException e) {
+            if (!isCommitted(report.items())) {
+                throw e;
+            }
+            return format(new Report(report.kind(), report.database(), List.of(report.items().getLast()), names, report.times()), request, _ -> { });
+        }
+    }
+
+    /** The operator must learn that, even if there is no memory for the details. */
+    private static boolean isCommitted(List<Report.Item> items) {
+        return !items.isEmpty() && items.getLast() instanceof Report.Notice last && last.type().equals(Revision.COMMITTED);
+    }
+
+    private static String format(Report report, Request request, IntConsumer growth) {
+        return request.option("json") == null ? new ReportText(report).text(growth) : ReportJson.of(report, growth);
     }
 
     /** @param folds whether a log sums up the bookkeeping */
@@ -80,15 +119,14 @@ public final class Timeline {
             List<Report.Item> items = new ArrayList<>(switch (request.kind()) {
                 case LOG -> new LogSearch(moments(request), request, this::present, folds ? new Bookkeeping(schema().name()) : null).run();
                 case SHOW -> show(request);
-                case DIFF -> diff(request);
+                case DIFF -> narrowIfNeeded(request, isNarrow -> diff(request, isNarrow));
                 case UNDO -> revision(request).run(new Undo(moments(request), request, database.schema()));
-                case RESTORE -> revision(request).run(new Restore(moments(request), request.option("to"), database));
+                case RESTORE -> narrowIfNeeded(request, isNarrow -> restore(request, isNarrow));
             });
             if (lag != null && database != null) {
                 items.addFirst(new Report.Notice("lag", lag));
             }
-            items.stream().filter(Report.Entry.class::isInstance).forEach(item -> names.want((Report.Entry) item));
-            names.resolve(this::present, archive);
+            names.find(items, this::present, archive);
             return new Report(request.kind(), schema().name(), items, names, request.times());
         } catch (OvsdbException e) {
             throw new ArchiveException("a value in the archive does not match the schema: " + ClientIdentity.printable(e.getMessage())
@@ -108,9 +146,12 @@ public final class Timeline {
     }
 
     private Contents present() {
-        if (present == null) {
-            present = database != null && database.model().isAvailable() ? Contents.of(Revision.moment(database).snapshot())
-                    : PastContents.read(archive, archive.intactEnd(), archive.parser(archive.intactEnd().segment()), past -> past);
+        if (present == null && database != null && database.model().isAvailable()) {
+            DatabaseSnapshot snapshot = Revision.moment(database).snapshot();
+            database.monitors().snapshots().pin(snapshot.tables(), pins, Use.SNAPSHOTS);
+            present = Contents.of(snapshot);
+        } else if (present == null) {
+            present = PastContents.open(archive, archive.intactEnd(), archive.parser(archive.intactEnd().segment()));
         }
         return present;
     }
@@ -125,28 +166,65 @@ public final class Timeline {
 
     private List<Report.Item> show(Request request) {
         ArchivedTransaction transaction = moments(request).transaction(request.operands().getFirst());
-        List<RowDelta> rows = transaction.rows(archive.parser(transaction.after().segment()));
-        names.learn(rows);
-        return List.of(Report.Entry.of(transaction, request.ofTable(rows), request.limit()));
+        RowParser parser = archive.parser(transaction.after().segment());
+        Report.Entry entry = Report.Entry.of(transaction, transaction.rows(parser, request::isOfTable), request.limit(), archive.memory());
+        names.want(entry);
+        names.learnWanted(transaction, parser);
+        return List.of(entry);
     }
 
-    private List<Report.Item> diff(Request request) {
+    /** A command that selects rows still reports on the others. If there is no room for those, it runs again without them. */
+    private static List<Report.Item> narrowIfNeeded(Request request, Function<Boolean, List<Report.Item>> command) {
+        try {
+            return command.apply(false);
+        } catch (NoRoomException e) {
+            if (request.selected().isEmpty()) {
+                throw e;
+            }
+            return command.apply(true);
+        }
+    }
+
+    private List<Report.Item> restore(Request request, boolean isNarrow) {
+        Revision revision = revision(request);
+        try (Restore restore = new Restore(moments(request), request, database, isNarrow)) {
+            List<Report.Item> items = new ArrayList<>(revision.run(restore));
+            if (isNarrow) {
+                items.addFirst(new Report.Notice("omitted", "left out: the rows that are not selected keep their current values, and are too many to list"));
+            }
+            return items;
+        }
+    }
+
+    private List<Report.Item> diff(Request request, boolean isNarrow) {
         Moments moments = moments(request);
         Point from = moments.afterOrEnd(request.operands().getFirst());
         Point to = moments.afterOrEnd(request.operands().size() == 1 ? "now" : request.operands().getLast());
         RowParser parser = archive.parser(Math.max(from.segment(), to.segment()));
-        NetDeltas changes = Objects.requireNonNullElseGet(netChanges(archive, from, to, parser),
-                () -> PastContents.read(archive, from, parser, first -> PastContents.read(archive, to, parser, first::changesTo)));
-        names.learn(changes.rows());
-        List<RowDelta> rows = request.ofTable(changes.rows());
-        return List.of(rows.isEmpty() ? new Report.Notice("unchanged", "there is no difference") : Report.Entry.of(null, rows, request.limit()));
+        try (NetDeltas changes = Objects.requireNonNullElseGet(netChanges(archive, from, to, parser, isNarrow ? () -> request::isOfTable : null),
+                () -> PastContents.read(archive, from, parser, first -> PastContents.read(archive, to, parser,
+                        second -> ContentsComparison.changes(first, second, archive.memory()))))) {
+            archive.releaseText();
+            List<RowDelta> rows = changes.rows();
+            Report.Entry entry = Report.Entry.of(null, rows.stream().filter(row -> request.isOfTable(row.key())), request.limit(), archive.memory());
+            names.want(entry);
+            names.learn(rows.stream().filter(row -> names.isWanted(row.key())).toList());
+            return List.of(entry.rowCount() == 0 ? new Report.Notice("unchanged", "there is no difference") : entry);
+        }
     }
 
-    /** What leads from one point to another, in either direction. Null if anything but intact transactions lies between them. */
-    static NetDeltas netChanges(Archive archive, Point from, Point to, RowParser parser) {
+    /**
+     * What leads from one point to another, in either direction. Null if anything but intact transactions lies between them.
+     *
+     * @param wanted finds the rows to sum up; null for all
+     */
+    static NetDeltas netChanges(Archive archive, Point from, Point to, RowParser parser, Supplier<Predicate<RowKey>> wanted) {
+        if (archive.segments().subList(Math.min(from.segment(), to.segment()) + 1, Math.max(from.segment(), to.segment()) + 1).stream()
+                .anyMatch(segment -> segment.start() != Segment.Start.CONTINUES)) {
+            return null;
+        }
         try {
-            return archive.segments().subList(Math.min(from.segment(), to.segment()) + 1, Math.max(from.segment(), to.segment()) + 1).stream()
-                    .anyMatch(segment -> segment.start() != Segment.Start.CONTINUES) ? null : NetDeltas.between(archive, from, to, parser);
+            return wanted == null ? NetDeltas.between(archive, from, to, parser) : NetDeltas.between(archive, from, to, parser, wanted.get());
         } catch (ArchiveException damaged) {
             return null;
         }
@@ -167,7 +245,8 @@ public final class Timeline {
             return output;
         });
         return request.option("json") == null ? "wrote " + output + ": " + text + "\n"
-                : ReportJson.of(new Report(request.kind(), parser.schema().name(), List.of(new Report.Notice("written", text)), names, request.times()));
+                : format(new Report(request.kind(), parser.schema().name(), List.of(new Report.Notice("written", text)), names, request.times()), request,
+                        _ -> { });
     }
 
     /** @throws ArchiveException if this is the archive of another database */

@@ -1,5 +1,6 @@
 package dev.understudy.serve.timeline;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.store.archive.Archive;
@@ -28,6 +29,8 @@ final class Undo implements Revision.Target {
     private static final int LIMIT_ROWS = 1_000_000;
     /** How far after a transaction the daemons' reaction to it is looked for. */
     private static final int REACTION_LIMIT_TRANSACTIONS = 1_000;
+    /** What a step takes without its rows. */
+    private static final int STEP_BYTES = 200;
 
     private final Moments moments;
     private final Request request;
@@ -84,12 +87,19 @@ final class Undo implements Revision.Target {
         if (!request.isOfClient(transaction.provenance())) {
             return;
         }
-        List<RowDelta> rows = converter.rows(transaction);
+        Reservation memory = moments.archive().memory();
+        memory.grow(STEP_BYTES);
+        List<RowDelta> rows = converter.rows(transaction).map(row -> inverse(row, memory)).toList();
         rowCount += rows.size();
         if (rowCount > LIMIT_ROWS) {
             throw new ArchiveException("these transactions change more than " + LIMIT_ROWS + " rows; undo fewer at a time, or use \"understudy restore\"");
         }
-        chosen.put(transaction.before(), new Revision.Step(transaction.id(), rows.stream().map(RowDelta::inverse).toList()));
+        chosen.put(transaction.before(), new Revision.Step(transaction.id(), rows));
+    }
+
+    private static RowDelta inverse(RowDelta row, Reservation memory) {
+        memory.grow(row.footprintBytes());
+        return row.inverse();
     }
 
     @Override
@@ -109,25 +119,25 @@ final class Undo implements Revision.Target {
     }
 
     @Override
-    public List<Revision.Step> steps(HistorySnapshot now) {
-        return Stream.concat(releasedAddresses(Contents.of(now.snapshot())).stream(), chosen.descendingMap().values().stream()).toList();
+    public List<Revision.Step> steps(HistorySnapshot now, Reservation memory) {
+        return Stream.concat(releasedAddresses(Contents.of(now.snapshot()), memory).stream(), chosen.descendingMap().values().stream()).toList();
     }
 
     /** A daemon releases dynamic addresses in a transaction of its own. Without them, the rows would get other addresses after the undo. */
-    private List<Revision.Step> releasedAddresses(Contents present) {
+    private List<Revision.Step> releasedAddresses(Contents present, Reservation memory) {
         Bookkeeping bookkeeping = new Bookkeeping(present.schema().name());
         Map<RowKey, Revision.Step> released = new HashMap<>();
         int[] seen = {0};
         moments.archive().scan(since(), moments.archive().end(), false, null, Archive.tolerating(_ -> { }, (transaction, _) -> {
-            for (RowDelta row : isChosen(transaction) ? List.<RowDelta>of() : converter.rows(transaction)) {
+            (isChosen(transaction) ? Stream.<RowDelta>empty() : converter.rows(transaction)).forEach(row -> {
                 if (!row.isInsert() && !row.isDelete() && bookkeeping.dynamicAddresses(row.table()).stream()
                         .anyMatch(column -> row.concerns(column) && row.added()[column.index()].isEmpty()) && bookkeeping.essence(row) == null) {
-                    released.putIfAbsent(row.key(), new Revision.Step(transaction.id(), List.of(row.inverse())));
+                    released.computeIfAbsent(row.key(), _ -> new Revision.Step(transaction.id(), List.of(inverse(row, memory))));
                 }
-            }
+            });
             return isChosen(transaction) || ++seen[0] < REACTION_LIMIT_TRANSACTIONS;
         }));
         Set<RowKey> changed = chosen.values().stream().flatMap(step -> step.changes().stream()).map(RowDelta::key).collect(Collectors.toSet());
-        return released.isEmpty() ? List.of() : Reference.withOwned(present, changed).stream().map(released::get).filter(Objects::nonNull).toList();
+        return released.isEmpty() ? List.of() : Reference.withOwned(present, changed, memory).stream().map(released::get).filter(Objects::nonNull).toList();
     }
 }

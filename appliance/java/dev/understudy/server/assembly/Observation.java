@@ -1,5 +1,6 @@
 package dev.understudy.server.assembly;
 
+import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.DatabaseSnapshot;
@@ -115,5 +116,13 @@ public final class Observation {
             database.model().withSnapshot(contents::complete, null);
         }
         return contents;
+    }
+
+    /** Charges an account, until it is closed, for the rows of these contents that the database replaces. */
+    public void pin(DatabaseSnapshot contents, Account account) {
+        ServedDatabase database = databases.get(contents.schema().name());
+        if (database != null && database.schema() == contents.schema()) {
+            database.monitors().snapshots().pin(contents.tables(), account, Use.SNAPSHOTS);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.serve.timeline.Archiver;
 import dev.understudy.serve.timeline.Request;
@@ -21,7 +22,7 @@ public final class AuditCommands {
             commands.add(new Command("understudy/" + kind.word(), kind.usage(), 0, Command.ANY_NUMBER, (options, arguments) -> {
                 try {
                     Request request = new Request(kind, arguments);
-                    return CommandReply.text(audits.get().choose(request.option("db")).answer(request, options::hasClientLeft));
+                    return answer(audits.get().choose(request.option("db")), request, options);
                 } catch (ArchiveException e) {
                     throw new CommandException(e.getMessage());
                 }
@@ -35,6 +36,17 @@ public final class AuditCommands {
         commands.add(new Command("understudy/verify", "[--json] [DB]", 0, 2, (options, arguments) -> verify(audits.get(), arguments)));
         commands.add(new Command("understudy/progress", "", 0, 0,
                 (options, arguments) -> CommandReply.lines(LongWork.all().stream().map(LongWork.Progress::toString).toList())));
+    }
+
+    /** The answer stays reserved until the client has taken it. */
+    private static CommandReply answer(Archiver archiver, Request request, ReplyOptions options) {
+        Reservation memory = archiver.reserve(request);
+        try {
+            return new CommandReply(archiver.answer(request, options::hasClientLeft, memory), null, memory::close);
+        } catch (RuntimeException e) {
+            memory.close();
+            throw e;
+        }
     }
 
     private static CommandReply verify(Audits audits, List<String> arguments) {

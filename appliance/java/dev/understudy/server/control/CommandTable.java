@@ -1,5 +1,6 @@
 package dev.understudy.server.control;
 
+import dev.understudy.base.memory.NoRoomException;
 import dev.understudy.serve.configuration.AdministrationException;
 import java.util.Collection;
 import java.util.Collections;
@@ -57,7 +58,7 @@ public final class CommandTable {
         }
         try {
             return command.handler().run(options, arguments);
-        } catch (AdministrationException e) {
+        } catch (AdministrationException | NoRoomException e) {
             throw new CommandException(e.getMessage());
         } catch (CommandException e) {
             throw e;

@@ -1,5 +1,7 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.vlog.PlainText;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.schema.TableSchema;
@@ -105,26 +107,33 @@ final class HistorySection {
     private void write(String database, String title, Html to, BiConsumer<Timeline, Html> body) {
         to.add("<section id=\"history\"><h2>%s <small>times in UTC</small></h2>", title);
         try {
-            to.add(read(audits.archiver(database), body));
-        } catch (ArchiveException e) {
+            to.add(read(audits.archiver(database), body, to.memory()));
+        } catch (ArchiveException | NoRoomException e) {
             to.add("<p class=\"soft\">%s</p>", e.getMessage());
         }
         to.add("</section>");
     }
 
-    private Html read(Archiver archiver, BiConsumer<Timeline, Html> body) {
+    private Html read(Archiver archiver, BiConsumer<Timeline, Html> body, Reservation memory) {
         if (archiver == null) {
             throw new ArchiveException("This server keeps no archive of this database, so it cannot show who changed what. "
                     + "To keep one, restart it with --archive. For a relay, open this page on its source.");
         } else if (reader.tryAcquire()) {
-            Html part = new Html();
-            CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> body.accept(archiver.timeline(), part),
-                    task -> Thread.ofPlatform().daemon().name("http-archive").start(task)).whenComplete((done, failure) -> reader.release());
+            Reservation partMemory = memory.part();
+            CompletableFuture<Html> writing = CompletableFuture.supplyAsync(() -> archiver.read(partMemory, timeline -> {
+                Html part = new Html(partMemory);
+                body.accept(timeline, part);
+                return part;
+            }), task -> Thread.ofPlatform().daemon().name("http-archive").start(task)).whenComplete((done, failure) -> reader.release());
             try {
-                return writing.thenApply(_ -> part).orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join();
+                return writing.copy().orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join();
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof TimeoutException)) {
-                    throw e.getCause() instanceof ArchiveException known ? known : e;
+                // This also stops a reader that is late.
+                partMemory.close();
+                if (e.getCause() instanceof ArchiveException || e.getCause() instanceof NoRoomException) {
+                    throw (RuntimeException) e.getCause();
+                } else if (!(e.getCause() instanceof TimeoutException)) {
+                    throw e;
                 }
             }
         }
@@ -166,8 +175,10 @@ final class HistorySection {
         entry.counts().stream().sorted(Comparator.comparing((Report.Count count) -> !count.action().equals("deleted")).thenComparingInt(count -> -count.rows()))
                 .limit(COUNTS_SHOWN).forEach(count -> to.add(" <span class=\"%s\">%s %s %s</span>", count.action(), NumberText.number(count.rows()),
                         count.table(), count.action()));
-        to.add(" <small>%s</small></summary><pre>%s\n%s</pre><p>", ClientIdentity.printable(ReportText.brief(entry.provenance().comment())),
-                ClientIdentity.printable(ReportText.client(entry.provenance())), PlainText.lines(new ReportText(report).body(entry)).stripTrailing());
+        to.add(" <small>%s</small></summary><pre>%s", ClientIdentity.printable(ReportText.brief(entry.provenance().comment())),
+                ClientIdentity.printable(ReportText.client(entry.provenance())));
+        new ReportText(report).body(entry, line -> to.add("\n%s", PlainText.line(ClientIdentity.printable(line))));
+        to.add("</pre><p>");
         entry.counts().stream().flatMap(count -> count.examples().stream()).forEach(row -> to.add("<a href=\"%s\">%s</a> ",
                 ValueHtml.address(report.database(), row.table().name(), "row", row.uuid().toString()),
                 ClientIdentity.printable(Objects.requireNonNullElse(report.names().of(row.uuid()), RowNames.brief(row.uuid())))));

@@ -1,12 +1,42 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.vlog.PlainText;
 import dev.understudy.base.vlog.ShellWords;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The text of a page as it grows. What comes from outside goes through {@link #text}, so that it is never taken for markup. */
 final class Html {
-    private final StringBuilder out = new StringBuilder(16 << 10);
+    private static final int CHUNK_CHARACTERS = 8 << 10;
+
+    private final Reservation memory;
+    /** The text in UTF-8, followed by what has not been encoded yet. */
+    private final List<byte[]> chunks = new ArrayList<>();
+    private final StringBuilder out = new StringBuilder();
+
+    /** @param memory is charged as the text grows, so adding to it may throw a {@link NoRoomException} */
+    Html(Reservation memory) {
+        this.memory = memory;
+    }
+
+    Reservation memory() {
+        return memory;
+    }
+
+    private Html encode(int minCharacters) {
+        if (out.length() >= minCharacters) {
+            byte[] chunk = out.toString().getBytes(StandardCharsets.UTF_8);
+            // It is copied once more, into the body.
+            memory.grow(2L * chunk.length);
+            chunks.add(chunk);
+            out.setLength(0);
+        }
+        return this;
+    }
 
     /** Adds markup of ours, with values for its {@code %s} that are escaped. */
     Html add(String markup, Object... values) {
@@ -18,12 +48,12 @@ final class Html {
             from = place + 2;
         }
         out.append(markup, from, markup.length());
-        return this;
+        return encode(CHUNK_CHARACTERS);
     }
 
     /** Adds what another has. */
     Html add(Html other) {
-        out.append(other.out);
+        encode(1).chunks.addAll(other.encode(1).chunks);
         return this;
     }
 
@@ -33,7 +63,7 @@ final class Html {
     }
 
     boolean isEmpty() {
-        return out.isEmpty();
+        return chunks.isEmpty() && out.isEmpty();
     }
 
     /** Adds text that may hold anything. */
@@ -47,12 +77,19 @@ final class Html {
                 case '\'' -> out.append("&#39;");
                 default -> out.append(c);
             }
+            encode(Character.isHighSurrogate(c) ? Integer.MAX_VALUE : CHUNK_CHARACTERS);
         }
         return this;
     }
 
+    byte[] bytes() {
+        ByteBuffer all = ByteBuffer.allocate(encode(1).chunks.stream().mapToInt(chunk -> chunk.length).sum());
+        chunks.forEach(all::put);
+        return all.array();
+    }
+
     @Override
     public String toString() {
-        return out.toString();
+        return new String(bytes(), StandardCharsets.UTF_8);
     }
 }

@@ -4,12 +4,14 @@ import dev.understudy.net.tls.ServerCertificates;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.wire.HalfCloseWriter;
 import dev.understudy.net.wire.TlsHandler;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
@@ -25,6 +27,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -54,6 +57,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private Set<String> certificateNames = Set.of();
     /** Whether the client will ask for nothing more. */
     private boolean inputEnded;
+    /** The answer that the client has not taken yet; or null. */
+    private HttpAnswer sending;
+    /** When the last part of it was passed to the socket. */
+    private long writtenNs;
+    private boolean isWriting;
+    /** Whether the client understands an answer in chunks, and wants its body. */
+    private boolean takesChunks;
+    private boolean takesBody;
 
     /** @param answers gets each request, and may pass its answer back on any thread */
     HttpConnection(HttpConnections connections, BiConsumer<EndpointRequest, Consumer<HttpAnswer>> answers) {
@@ -72,7 +83,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     void close() {
         connections.remove(this);
+        release();
         context.close();
+    }
+
+    private void release() {
+        Optional.ofNullable(sending).ifPresent(HttpAnswer::release);
+        sending = null;
+    }
+
+    long heldBytes() {
+        return sending == null ? 0 : sending.heldBytes();
+    }
+
+    /** For how long a part of an answer has waited for the client. */
+    long stalledNs(long nowNs) {
+        return isWriting ? nowNs - writtenNs : 0;
     }
 
     boolean isLate(long nowNs) {
@@ -104,6 +130,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelInactive(ChannelHandlerContext closed) {
         connections.remove(this);
+        release();
     }
 
     @Override
@@ -133,6 +160,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void answer(HttpRequest request) {
         boolean staysOpen = HttpUtil.isKeepAlive(request);
+        takesChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        takesBody = !request.method().equals(HttpMethod.HEAD);
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         Map<String, List<String>> parameters;
         try {
@@ -160,10 +189,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         return !context.channel().config().isAutoRead();
     }
 
-    private void send(HttpAnswer answer, boolean staysOpen) {
-        DefaultFullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()),
-                Unpooled.wrappedBuffer(answer.body()));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type()).set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length)
+    private void send(HttpAnswer answer, boolean mayStayOpen) {
+        sending = answer;
+        // Without chunks, only the end of the connection can mark the end of the body.
+        boolean staysOpen = mayStayOpen && (answer.rest() == null || takesChunks);
+        DefaultHttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+        if (answer.rest() == null) {
+            HttpUtil.setContentLength(response, answer.body().length);
+        } else {
+            HttpUtil.setTransferEncodingChunked(response, takesChunks);
+        }
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, answer.type())
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE).set("x-content-type-options", "nosniff")
                 .set("content-security-policy", POLICY);
         if (answer.status() == HttpAnswer.UNAUTHORIZED) {
@@ -176,15 +212,38 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
         sinceNs = System.nanoTime();
-        context.writeAndFlush(response).addListener((ChannelFutureListener) written -> {
-            if (!staysOpen || !written.isSuccess()) {
+        context.write(response);
+        sendPart(answer.body(), answer.rest() == null || !takesBody, staysOpen);
+    }
+
+    private void sendPart(byte[] part, boolean isLast, boolean staysOpen) {
+        writtenNs = System.nanoTime();
+        isWriting = true;
+        ByteBuf content = Unpooled.wrappedBuffer(part);
+        context.writeAndFlush(isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content)).addListener(written -> {
+            isWriting = false;
+            if (!written.isSuccess() || sending == null || isLast && !staysOpen) {
                 close();
-                return;
+            } else if (isLast) {
+                release();
+                sinceNs = System.nanoTime();
+                connections.setIdle(this);
+                context.channel().config().setAutoRead(true); // What has come already is read at once.
+                closeIfAnswered();
+            } else {
+                sendNextPart(staysOpen);
             }
-            sinceNs = System.nanoTime();
-            connections.setIdle(this);
-            context.channel().config().setAutoRead(true); // What has come already is read at once.
-            closeIfAnswered();
         });
+    }
+
+    /** After a failure, the client sees that the last chunk is missing. */
+    private void sendNextPart(boolean staysOpen) {
+        sending.rest().next().whenCompleteAsync((part, failure) -> {
+            if (failure != null) {
+                exceptionCaught(context, failure);
+            } else {
+                sendPart(part == null ? new byte[0] : part, part == null, staysOpen);
+            }
+        }, context.executor());
     }
 }

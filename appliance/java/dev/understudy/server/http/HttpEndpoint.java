@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsEngines;
@@ -92,7 +93,8 @@ public final class HttpEndpoint implements AutoCloseable {
      */
     public static HttpEndpoint open(HttpSettings settings, Tls tls, Supplier<HealthJudgement> health, Metrics metrics,
             Consumer<List<HealthFacts.DeafRemote>> onDeaf) {
-        Router router = new Router(settings, new Authentication(TlsNames.NONE), metrics, () -> List.of(CopyStatus.ofWitness(health.get())), () -> { });
+        Router router = new Router(settings, new Authentication(TlsNames.NONE), metrics, () -> List.of(CopyStatus.ofWitness(health.get())),
+                MemoryBudget.of(Runtime.getRuntime().maxMemory(), Long.MAX_VALUE), () -> { });
         return new HttpEndpoint(settings, tls, onDeaf, router).open();
     }
 
@@ -123,6 +125,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
     private void look() {
         connections.closeLate(System.nanoTime());
+        connections.closeStalled(System.nanoTime(), answers.budget().partBytes());
         if (port == 0) {
             new ServerBootstrap().group(loop).channel(EpollServerSocketChannel.class).option(ChannelOption.SO_BACKLOG, BACKLOG_CONNECTIONS)
                     .option(ChannelOption.SO_REUSEADDR, true).childOption(ChannelOption.ALLOW_HALF_CLOSURE, true).childHandler(new Initializer())

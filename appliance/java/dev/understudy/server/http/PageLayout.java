@@ -1,9 +1,9 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.memory.Reservation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
@@ -35,7 +35,8 @@ final class PageLayout {
 
     /** Makes a page of a refusal, with what to do about it. It does not ask again by itself, as a browser would ask for the token each time. */
     static HttpAnswer refusal(HttpAnswer refusal) {
-        Html html = new Html().add(HEAD, "Understudy").add("</head><body><main><header id=\"top\"><h1><a href=\"/\">Understudy</a></h1></header><section>");
+        Html html = new Html(Reservation.unlimited()).add(HEAD, "Understudy")
+                .add("</head><body><main><header id=\"top\"><h1><a href=\"/\">Understudy</a></h1></header><section>");
         if (refusal.status() == HttpAnswer.UNAUTHORIZED) {
             html.add("<h2>This page needs the token</h2><p>It is in the file that the server's option <code>--http-token</code> names. "
                     + "The browser asks for it as a password, and any user name will do.</p><p><a href=\"\">Try again</a></p>");
@@ -51,7 +52,7 @@ final class PageLayout {
 
     /** Makes a page of what writes its body, or the body alone when that is asked for. */
     static HttpAnswer page(String title, PageQuery question, BiConsumer<PageQuery, Html> body) {
-        Html html = new Html();
+        Html html = new Html(question.memory());
         if (question.get("part") == null) {
             html.add(HEAD, title).add("<script src=\"/page.js\" defer></script></head><body>"
                     + "<p id=\"lost\" hidden><span></span> since <b></b>. This page is out of date.</p><main>");
@@ -64,6 +65,6 @@ final class PageLayout {
     }
 
     private static HttpAnswer html(int status, Html page) {
-        return new HttpAnswer(status, "text/html; charset=utf-8", page.toString().getBytes(StandardCharsets.UTF_8));
+        return new HttpAnswer(status, "text/html; charset=utf-8", page.bytes());
     }
 }

@@ -34,7 +34,7 @@ final class RowPage {
         ContentPages.writePath(database, schema.name(), to);
         to.add("<section id=\"row\"><h2>%s <small>%s</small></h2><table class=\"row\"><tbody><tr id=\"c-_uuid\"><th>_uuid<td class=\"id\">%s",
                 RowNames.of(schema, row), schema.name(), row.uuid());
-        ValueHtml values = new ValueHtml(database, new RowNames(contents, schema, List.of(row)));
+        ValueHtml values = new ValueHtml(database, new RowNames(contents, schema, List.of(row), LIMIT, to.memory()));
         List<String> empty = new ArrayList<>();
         for (ColumnSchema column : schema.columns()) {
             if (ValueHtml.isBlank(column.type(), row.get(column))) {
@@ -49,7 +49,7 @@ final class RowPage {
     }
 
     private void writeReferrers(Html to) {
-        Html referrers = new Html();
+        Html referrers = new Html(to.memory());
         for (TableSnapshot table : contents.tables()) {
             for (ColumnSchema column : table.schema().columns()) {
                 if (refers(column.type().key()) || column.type().isMap() && refers(column.type().value())) {
@@ -68,8 +68,9 @@ final class RowPage {
 
     private void writeReferrers(TableSnapshot table, ColumnSchema column, Html to) {
         List<Row> referrers = new ArrayList<>();
+        int[] count = {0};
         table.forEach(other -> {
-            if (holds(other.get(column), row.uuid())) {
+            if (holds(other.get(column), row.uuid()) && ++count[0] <= REFERRERS_SHOWN) {
                 referrers.add(other);
             }
         });
@@ -79,12 +80,12 @@ final class RowPage {
         String database = contents.schema().name();
         String name = table.schema().name();
         to.add("<tr id=\"by-%s-%s\"><th>%s<br>%s<td>", name, column.name(), name, column.name());
-        referrers.stream().limit(REFERRERS_SHOWN).forEach(other ->
+        referrers.forEach(other ->
                 to.add("<span><a href=\"%s\" title=\"%s\">%s</a></span> ", ValueHtml.address(database, name, "row", other.uuid().toString()), other.uuid(),
                         RowNames.of(table.schema(), other)));
-        if (referrers.size() > REFERRERS_SHOWN) {
+        if (count[0] > REFERRERS_SHOWN) {
             to.add("<span><a href=\"%s\">all %s</a></span>", ValueHtml.address(database, name, "in", column.name(), "find", row.uuid().toString()),
-                    NumberText.number(referrers.size()));
+                    NumberText.number(count[0]));
         }
     }
 

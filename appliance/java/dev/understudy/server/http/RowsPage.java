@@ -81,7 +81,7 @@ final class RowsPage {
         to.add("</small></h2><div class=\"wide\"><table class=\"cards\"><thead><tr><th data-column=\"_uuid\">_uuid");
         chosen.forEach(column -> to.add("<th data-column=\"%s\">%s", column.name(), column.name()));
         to.add("</thead><tbody>");
-        ValueHtml values = new ValueHtml(database, new RowNames(contents, table.schema(), shown));
+        ValueHtml values = new ValueHtml(database, new RowNames(contents, table.schema(), shown, LIMIT, to.memory()));
         for (Row row : shown) {
             to.add("<tr id=\"r%s\"><td class=\"id\" data-column=\"_uuid\"><a href=\"%s\" title=\"%s\">%s</a>", row.uuid(),
                     ValueHtml.address(database, name, "row", row.uuid().toString()), row.uuid(), RowNames.brief(row.uuid()));

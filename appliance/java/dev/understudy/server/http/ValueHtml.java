@@ -8,7 +8,6 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.StringAtom;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -77,8 +76,7 @@ final class ValueHtml {
                 to.add("</span> ");
             }
         } else {
-            List<Atom> atoms = new ArrayList<>();
-            value.forEachAtom(atoms::add);
+            List<Atom> atoms = names.elements(value);
             if (type.key().reference() != null) {
                 atoms.sort(Comparator.comparing(names::get));
             }

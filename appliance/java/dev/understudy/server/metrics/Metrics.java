@@ -1,5 +1,6 @@
 package dev.understudy.server.metrics;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.vote.VoteStatus;
 import dev.understudy.serve.health.HealthJudgement;
@@ -16,15 +17,17 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** All figures in Prometheus' text format. One thread at a time. */
 public final class Metrics {
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-    /** Adds the figures of this process, given whether the client may see what databases contain. */
-    private final BiConsumer<Scrape, Boolean> source;
+    /** Adds the figures of this process. */
+    private final Consumer<Scrape> source;
+    /** Null for a witness. */
+    private final OvnContents contents;
     private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     /** Heap, collections, threads and the process, by the client library. */
     private PrometheusRegistry machine;
@@ -32,20 +35,18 @@ public final class Metrics {
     public Metrics(Administration server, ProgramFacts program, Sampler samples) {
         OwnMetrics own = new OwnMetrics(server);
         HostFacts host = HostFacts.find();
-        OvnContents contents = new OvnContents(server.observation(), host);
+        contents = new OvnContents(server.observation(), host);
         OvnMetrics ovn = new OvnMetrics(server, program, samples, contents, host);
-        source = (scrape, isAuthorized) -> {
+        source = scrape -> {
             own.add(scrape);
-            if (isAuthorized) {
-                contents.add(scrape);
-            }
             ovn.add(scrape);
         };
     }
 
     /** For a witness. Its health has the metrics of a database's, so that the same alerts cover it. */
     public Metrics(Supplier<HealthJudgement> health, Supplier<VoteStatus> votes, Tls tls) {
-        source = (scrape, _) -> {
+        contents = null;
+        source = scrape -> {
             VoteStatus vote = votes.get();
             OwnMetrics.add(PeerStatus.WITNESS, health.get(), scrape);
             scrape.add("understudy_vote_term", vote.term());
@@ -54,14 +55,19 @@ public final class Metrics {
         };
     }
 
-    /** @param isAuthorized whether whoever asks may be told what databases contain */
-    public byte[] text(boolean isAuthorized) {
+    /** The figures that reveal what databases contain, which the caller must close; null if there are none. */
+    public ContentMetrics contents(Reservation memory) {
+        return contents == null ? null : contents.open(memory);
+    }
+
+    /** All other figures. Their number does not grow with the databases. */
+    public byte[] text() {
         if (machine == null) {
             machine = new PrometheusRegistry();
             JvmMetrics.builder().register(machine);
         }
         Scrape scrape = new Scrape();
-        source.accept(scrape, isAuthorized);
+        source.accept(scrape);
         List<MetricSnapshot> all = new ArrayList<>(scrape.snapshots());
         machine.scrape().forEach(all::add);
         try {

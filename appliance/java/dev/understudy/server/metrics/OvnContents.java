@@ -1,5 +1,7 @@
 package dev.understudy.server.metrics;
 
+import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.TableSnapshot;
@@ -7,16 +9,25 @@ import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.AtomMap;
+import dev.understudy.data.value.AtomSet;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.StringAtom;
 import dev.understudy.server.assembly.Observation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Figures that are the contents of OVN's databases, under the names of ovn_exporter and ovn-kubernetes: chassis, logical switches and their ports. Of a
@@ -26,6 +37,9 @@ final class OvnContents {
     /** Of a table with more rows nothing is told: each would be a time series or several. */
     static final int ROWS_LIMIT = 20_000;
     private static final int PATIENCE_MS = 1_000;
+    /** What a row takes in a map by which another table finds it. */
+    private static final int LOOKUP_BYTES = 48;
+    private static final String SYSTEM = "system_id";
 
     private final Observation observation;
     private final String system;
@@ -41,57 +55,88 @@ final class OvnContents {
         return failures;
     }
 
-    void add(Scrape to) {
+    /**
+     * Returns null if the server has none of OVN's databases.
+     *
+     * @param memory must last as long as the result
+     */
+    ContentMetrics open(Reservation memory) {
         DatabaseSnapshot north = contents(OvnMetrics.NORTHBOUND);
         DatabaseSnapshot south = contents(OvnMetrics.SOUTHBOUND);
-        Map<String, Fields> encapsulations = new HashMap<>();
-        rows(south, "Encap").forEach(row -> encapsulations.put(row.uuid(), row));
-        for (Fields row : rows(south, "Chassis")) {
-            Fields encapsulation = encapsulations.get(row.first("encaps"));
-            to.add("ovn_chassis_info", 1, "system_id", system, "uuid", row.uuid(), "name", row.first("name"), "ip",
-                    encapsulation == null ? "" : encapsulation.first("ip"));
+        if (north == null && south == null) {
+            return null;
         }
-        Map<String, Fields> datapaths = new HashMap<>();
-        rows(south, "Datapath_Binding").forEach(row -> datapaths.put(row.of("external_ids", "logical-switch"), row));
-        Map<String, Fields> bindings = new HashMap<>();
-        rows(south, "Port_Binding").forEach(row -> bindings.put(row.first("logical_port"), row));
-        Map<String, String> switches = new HashMap<>();
-        for (Fields row : rows(north, "Logical_Switch")) {
-            addSwitch(row, datapaths.get(row.uuid()), to);
-            row.all("ports").forEach(port -> switches.put(port, row.first("name")));
-        }
-        for (Fields row : rows(north, "Logical_Switch_Port")) {
-            addPort(row, bindings.get(row.first("name")), switches.getOrDefault(row.uuid(), ""), to);
-        }
-        rows(north, "NB_Global").forEach(row -> addTimestamp(row, OvnMetrics.NORTHBOUND, to));
-        rows(south, "SB_Global").forEach(row -> addTimestamp(row, OvnMetrics.SOUTHBOUND, to));
+        memory.grow(ContentMetrics.BUFFER_BYTES);
+        List<ContentMetrics.Gauge> gauges = new ArrayList<>();
+        gauges.add(chassis(south, memory));
+        gauges.addAll(switches(north, south, memory));
+        gauges.addAll(ports(north, south, memory));
+        gauges.add(new ContentMetrics.Gauge("ovn_db_e2e_timestamp", List.of(Stream.concat(
+                Table.of(north, "NB_Global").rows().limit(1).map(row -> timestamp(row, OvnMetrics.NORTHBOUND)),
+                Table.of(south, "SB_Global").rows().limit(1).map(row -> timestamp(row, OvnMetrics.SOUTHBOUND))).toList().iterator()).iterator()));
+        // The budget ends a scrape that keeps too many old rows, as it would end a slow client.
+        Account pins = observation.budget().open(_ -> { });
+        pins.setClient(true);
+        Stream.of(north, south).filter(Objects::nonNull).forEach(contents -> observation.pin(contents, pins));
+        return new ContentMetrics(gauges, pins);
     }
 
-    private void addSwitch(Fields row, Fields datapath, Scrape to) {
-        List<String> ports = row.all("ports");
-        to.add("ovn_logical_switch_info", 1, "system_id", system, "uuid", row.uuid(), "name", row.first("name"));
-        to.add("ovn_logical_switch_ports", ports.size(), "system_id", system, "uuid", row.uuid());
-        ports.forEach(port -> to.add("ovn_logical_switch_port_binding", 1, "system_id", system, "uuid", row.uuid(), "port", port));
-        row.pairs("external_ids").forEach((key, value) ->
-                to.add("ovn_logical_switch_external_id", 1, "system_id", system, "uuid", row.uuid(), "key", key, "value", value));
-        if (datapath != null) {
-            to.add("ovn_logical_switch_tunnel_key", Double.parseDouble(datapath.first("tunnel_key")), "system_id", system, "uuid", row.uuid());
-        }
+    private ContentMetrics.Gauge chassis(DatabaseSnapshot south, Reservation memory) {
+        Function<Object, Fields> encapsulations = Table.of(south, "Encap").lookup(row -> row.row().uuid(), memory);
+        return Table.of(south, "Chassis").gauge("ovn_chassis_info", row -> {
+            Fields encapsulation = encapsulations.apply(row.atoms("encaps").findFirst().orElse(null));
+            return Stream.of(sample(1, "ip", encapsulation == null ? "" : encapsulation.first("ip"), "name", row.first("name"), SYSTEM, system,
+                    "uuid", row.uuid()));
+        });
     }
 
-    private void addPort(Fields row, Fields binding, String ofSwitch, Scrape to) {
-        String[] addresses = row.first("addresses").split(" ");
-        to.add("ovn_logical_switch_port_info", 1, "system_id", system, "uuid", row.uuid(), "name", row.first("name"), "chassis",
-                binding == null ? "" : binding.first("chassis"), "logical_switch", ofSwitch, "datapath", binding == null ? "" : binding.first("datapath"),
-                "port_binding", binding == null ? "" : binding.uuid(), "mac_address", addresses[0], "ip_address", addresses.length > 1 ? addresses[1] : "");
-        if (binding != null) {
-            to.add("ovn_logical_switch_port_tunnel_key", Double.parseDouble(binding.first("tunnel_key")), "system_id", system, "uuid", row.uuid());
-        }
+    private List<ContentMetrics.Gauge> switches(DatabaseSnapshot north, DatabaseSnapshot south, Reservation memory) {
+        Table switches = Table.of(north, "Logical_Switch");
+        Function<Object, Fields> datapaths = Table.of(south, "Datapath_Binding").lookup(row -> row.value("external_ids", "logical-switch"), memory);
+        return List.of(
+                switches.gauge("ovn_logical_switch_info", row -> Stream.of(sample(1, "name", row.first("name"), SYSTEM, system, "uuid", row.uuid()))),
+                switches.gauge("ovn_logical_switch_ports", row -> Stream.of(sample(row.get("ports").size(), SYSTEM, system, "uuid", row.uuid()))),
+                switches.gauge("ovn_logical_switch_port_binding",
+                        row -> row.atoms("ports").map(port -> sample(1, "port", Fields.text(port), SYSTEM, system, "uuid", row.uuid()))),
+                switches.gauge("ovn_logical_switch_external_id", row -> row.get("external_ids") instanceof AtomMap ids ? IntStream.range(0, ids.size())
+                        .mapToObj(i -> sample(1, "key", Fields.text(ids.key(i)), SYSTEM, system, "uuid", row.uuid(), "value", Fields.text(ids.value(i))))
+                        : Stream.empty()),
+                switches.gauge("ovn_logical_switch_tunnel_key", row -> tunnelKey(row, datapaths.apply(StringAtom.of(row.uuid())))));
     }
 
-    private static void addTimestamp(Fields row, String database, Scrape to) {
-        String timestamp = row.of("options", "e2e_timestamp");
-        to.add("ovn_db_e2e_timestamp", timestamp.matches("\\d+") ? Double.parseDouble(timestamp) : 0, "db_name", database);
+    private List<ContentMetrics.Gauge> ports(DatabaseSnapshot north, DatabaseSnapshot south, Reservation memory) {
+        Table ports = Table.of(north, "Logical_Switch_Port");
+        Function<Object, Fields> bindings = (ports.rowCount() == 0 ? ports : Table.of(south, "Port_Binding")).lookup(row -> row.get("logical_port"), memory);
+        memory.grow((long) ports.rowCount() * LOOKUP_BYTES);
+        Map<Atom, Datum> switchNames = new HashMap<>();
+        (ports.rowCount() == 0 ? ports : Table.of(north, "Logical_Switch")).rows()
+                .forEach(row -> row.get("ports").forEachAtom(port -> switchNames.put(port, row.get("name"))));
+        return List.of(
+                ports.gauge("ovn_logical_switch_port_info", row -> Stream.of(port(row, bindings.apply(row.get("name")),
+                        switchNames.get(row.row().uuid()) instanceof Atom name ? Fields.text(name) : ""))),
+                ports.gauge("ovn_logical_switch_port_tunnel_key", row -> tunnelKey(row, bindings.apply(row.get("name")))));
+    }
+
+    /** @param binding may be null */
+    private ContentMetrics.Sample port(Fields row, Fields binding, String ofSwitch) {
+        String[] addresses = row.first("addresses").split(" ", -1);
+        return sample(1, "chassis", binding == null ? "" : binding.first("chassis"), "datapath", binding == null ? "" : binding.first("datapath"),
+                "ip_address", addresses.length > 1 ? addresses[1] : "", "logical_switch", ofSwitch, "mac_address", addresses[0], "name", row.first("name"),
+                "port_binding", binding == null ? "" : binding.uuid(), SYSTEM, system, "uuid", row.uuid());
+    }
+
+    /** @param binding may be null */
+    private Stream<ContentMetrics.Sample> tunnelKey(Fields row, Fields binding) {
+        return binding == null ? Stream.empty() : Stream.of(sample(Double.parseDouble(binding.first("tunnel_key")), SYSTEM, system, "uuid", row.uuid()));
+    }
+
+    private static ContentMetrics.Sample timestamp(Fields row, String database) {
+        String timestamp = row.value("options", "e2e_timestamp") instanceof Atom atom ? Fields.text(atom) : "";
+        return sample(timestamp.matches("\\d+") ? Double.parseDouble(timestamp) : 0, "db_name", database);
+    }
+
+    private static ContentMetrics.Sample sample(double value, String... labels) {
+        return new ContentMetrics.Sample(value, labels);
     }
 
     /** What a database holds; null when it is not here, or too busy. */
@@ -106,15 +151,35 @@ final class OvnContents {
         return null;
     }
 
-    /** The rows of a table; none when it is not here or too large. */
-    private static List<Fields> rows(DatabaseSnapshot contents, String name) {
-        List<Fields> all = new ArrayList<>();
-        TableSchema schema = contents == null ? null : contents.schema().table(name);
-        TableSnapshot table = schema == null ? null : contents.tables().get(schema.index());
-        if (table != null && table.rowCount() <= ROWS_LIMIT) {
-            table.forEach(row -> all.add(new Fields(table, row)));
+    /** @param snapshot null if the table is not here or too large, and so counts as empty */
+    private record Table(TableSnapshot snapshot) {
+        static Table of(DatabaseSnapshot contents, String name) {
+            TableSchema schema = contents == null ? null : contents.schema().table(name);
+            TableSnapshot table = schema == null ? null : contents.tables().get(schema.index());
+            return new Table(table != null && table.rowCount() <= ROWS_LIMIT ? table : null);
         }
-        return all;
+
+        int rowCount() {
+            return snapshot == null ? 0 : snapshot.rowCount();
+        }
+
+        /** Its iterator holds one page of rows at a time. */
+        Stream<Fields> rows() {
+            return IntStream.range(0, snapshot == null ? 0 : snapshot.pageCount()).mapToObj(page -> snapshot.page(page)).flatMap(Arrays::stream)
+                    .filter(Objects::nonNull).map(row -> new Fields(snapshot, row));
+        }
+
+        /** Finds rows by a key that they hold. The function returns null if there is none. */
+        Function<Object, Fields> lookup(Function<Fields, Object> key, Reservation memory) {
+            memory.grow((long) rowCount() * LOOKUP_BYTES);
+            Map<Object, Row> byKey = new HashMap<>();
+            rows().forEach(row -> byKey.put(key.apply(row), row.row()));
+            return wanted -> byKey.containsKey(wanted) ? new Fields(snapshot, byKey.get(wanted)) : null;
+        }
+
+        ContentMetrics.Gauge gauge(String name, Function<Fields, Stream<ContentMetrics.Sample>> samples) {
+            return new ContentMetrics.Gauge(name, rows().map(row -> samples.apply(row).iterator()).iterator());
+        }
     }
 
     /** A row whose columns are read by name; one that the schema does not have is empty. */
@@ -132,29 +197,19 @@ final class OvnContents {
             return atom instanceof StringAtom string ? string.text() : atom.toString();
         }
 
-        List<String> all(String column) {
-            List<String> all = new ArrayList<>();
-            get(column).forEachAtom(atom -> all.add(text(atom)));
-            return all;
+        Stream<Atom> atoms(String column) {
+            return get(column) instanceof AtomMap ? Stream.empty()
+                    : StreamSupport.stream(Spliterators.spliteratorUnknownSize(AtomSet.iterator(get(column)), Spliterator.ORDERED), false);
         }
 
         String first(String column) {
-            List<String> all = all(column);
-            return all.isEmpty() ? "" : all.getFirst();
+            Datum value = get(column);
+            return value.isEmpty() || value instanceof AtomMap ? "" : text(AtomSet.iterator(value).next());
         }
 
-        Map<String, String> pairs(String column) {
-            Map<String, String> pairs = new HashMap<>();
-            if (get(column) instanceof AtomMap map) {
-                for (int i = 0; i < map.size(); i++) {
-                    pairs.put(text(map.key(i)), text(map.value(i)));
-                }
-            }
-            return pairs;
-        }
-
-        String of(String column, String key) {
-            return pairs(column).getOrDefault(key, "");
+        /** Null if the map lacks the key. */
+        Atom value(String column, String key) {
+            return get(column) instanceof AtomMap map ? map.get(StringAtom.of(key)) : null;
         }
     }
 }

@@ -56,8 +56,12 @@ final class Scrape {
                         .sum(durations.totalSeconds()).labels(plain(labels)).build());
     }
 
+    static String plainLabel(String text) {
+        return PlainText.line(text, LABEL_LIMIT_CHARACTERS);
+    }
+
     private static Labels plain(String... labels) {
-        return Labels.of(Stream.of(labels).map(text -> PlainText.line(text, LABEL_LIMIT_CHARACTERS)).toArray(String[]::new));
+        return Labels.of(Stream.of(labels).map(Scrape::plainLabel).toArray(String[]::new));
     }
 
     List<MetricSnapshot> snapshots() {

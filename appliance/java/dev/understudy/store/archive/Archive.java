@@ -1,5 +1,7 @@
 package dev.understudy.store.archive;
 
+import dev.understudy.base.memory.NoRoomException;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonWriter;
@@ -10,6 +12,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,20 +38,31 @@ public final class Archive {
     /** How often the directory is listed if the server closes the open segment just then. */
     private static final int LISTINGS_LIMIT = 5;
     private static final String FAULT_HINT = "; for the affected transactions, try another server's archive or a backup";
+    /** The schemas, parsers and buffers of a reader, and what it keeps of each segment. */
+    private static final int READER_BYTES = 256 << 10;
+    private static final int SUMMARY_BYTES = 400;
+    /** With this much room, a reader holds several segments in order to be faster. */
+    private static final long SPARE_BYTES = 64 << 20;
+    /** A larger segment is not read ahead. */
+    private static final long AHEAD_LIMIT_BYTES = 4 << 20;
 
     private final ArchiveFiles files;
+    private final Reservation memory;
+    /** The parts for {@link #openFile} and {@link #readText}. */
+    private final Reservation openMemory;
+    private final Reservation textMemory;
     private final List<Segment> segments = new ArrayList<>();
     /** What is wrong where a {@link Segment.Start#FAULT} stands, by index. */
     private final Map<Integer, String> faults = new HashMap<>();
     private final Map<ByteBuffer, RowParser> parsers = new HashMap<>();
+    private final Map<Integer, RowParser> segmentParsers = new HashMap<>();
     private final Map<Integer, Tally> countedTallies = new HashMap<>();
     private NavigableSet<Long> snapshots;
-    /** Null if there is no open segment. */
+    /** Null if there is no open segment, or it has made room for another. */
     private OpenSegment.Stored openFile;
-    /** The segment that was read last, and its parser. */
+    /** The segment that was read last. */
     private int readIndex = -1;
     private SegmentText readText;
-    private RowParser readParser;
 
     /** Is shown transactions. */
     public interface Visitor {
@@ -85,13 +100,16 @@ public final class Archive {
         }
     }
 
-    private Archive(Path directory) {
+    private Archive(Path directory, Reservation memory) {
         files = new ArchiveFiles(directory);
+        this.memory = memory;
+        openMemory = memory.part();
+        textMemory = memory.part();
     }
 
     /** The same archive, for another thread. */
-    Archive copy() {
-        Archive copy = new Archive(files.directory());
+    Archive copy(Reservation copyMemory) {
+        Archive copy = new Archive(files.directory(), copyMemory);
         copy.segments.addAll(segments);
         copy.faults.putAll(faults);
         copy.snapshots = snapshots;
@@ -99,9 +117,15 @@ public final class Archive {
         return copy;
     }
 
+    /** Charges no server's budget. */
     public static Archive open(Path directory) {
+        return open(directory, Reservation.ofProgram());
+    }
+
+    /** @param memory is charged for what the archive and its readers hold, so any of their methods may throw a {@link NoRoomException} */
+    public static Archive open(Path directory, Reservation memory) {
         for (int listing = 1; ; listing++) {
-            Archive archive = new Archive(directory);
+            Archive archive = new Archive(directory, memory.part());
             try {
                 archive.list();
             } catch (IOException e) {
@@ -110,6 +134,7 @@ public final class Archive {
             if (archive.faults.isEmpty() || listing == LISTINGS_LIMIT) {
                 return archive;
             }
+            archive.memory.close();
         }
     }
 
@@ -124,6 +149,7 @@ public final class Archive {
         }
         NavigableSet<Long> all = new TreeSet<>(closed);
         all.addAll(open.isEmpty() ? Set.of() : Set.of(open.last()));
+        memory.grow(READER_BYTES + (long) all.size() * SUMMARY_BYTES);
         // Retention removes a snapshot before its segments, so a segment that has a snapshot must be there.
         long next = snapshots.isEmpty() ? all.first() : Math.min(all.first(), snapshots.first());
         for (long number : all) {
@@ -142,7 +168,7 @@ public final class Archive {
     private void add(long number, boolean isClosed) {
         Path file = files.path(number, isClosed ? ArchiveFiles.Kind.CLOSED : ArchiveFiles.Kind.OPEN);
         try {
-            OpenSegment.Stored stored = isClosed ? null : OpenSegment.read(file);
+            OpenSegment.Stored stored = isClosed ? null : readOpen(file);
             Segment segment = isClosed ? ClosedSegment.summary(file) : stored.segment();
             if (segment.number() != number) {
                 throw new IOException("it holds segment " + segment.number() + " instead of segment " + number);
@@ -159,6 +185,11 @@ public final class Archive {
         }
     }
 
+    private OpenSegment.Stored readOpen(Path file) throws IOException {
+        openMemory.resize(Files.size(file));
+        return OpenSegment.read(file);
+    }
+
     private static boolean follows(Segment segment, Segment previous) {
         return previous.start() == Segment.Start.FAULT || (segment.previousHash().isEmpty() || segment.previousHash().equals(previous.hash()))
                 && (segment.start() != Segment.Start.CONTINUES || segment.before().equals(previous.after()));
@@ -172,6 +203,24 @@ public final class Archive {
 
     ArchiveFiles files() {
         return files;
+    }
+
+    /** For the memory of whatever is read from this archive. */
+    public Reservation memory() {
+        return memory;
+    }
+
+    boolean hasRoomToSpare() {
+        return memory.roomBytes() >= SPARE_BYTES;
+    }
+
+    /** Releases the segments that it holds. They are read again when they are needed. */
+    public void releaseText() {
+        readIndex = -1;
+        readText = null;
+        textMemory.resize(0);
+        openFile = null;
+        openMemory.resize(0);
     }
 
     OpenSegment.Stored openFile() {
@@ -207,7 +256,11 @@ public final class Archive {
 
     /** Those of one segment, oldest first. */
     public Stream<ArchivedTransaction> transactions(int index) {
-        return IntStream.range(0, segments.get(index).count()).mapToObj(place -> text(index).transaction(place));
+        return IntStream.range(0, segments.get(index).count()).mapToObj(place -> transaction(index, place));
+    }
+
+    private ArchivedTransaction transaction(int index, int place) {
+        return text(index).transaction(place, () -> text(index));
     }
 
     /**
@@ -254,9 +307,8 @@ public final class Archive {
     public void scan(Point from, Point to, boolean isNewestFirst, List<Clue> clues, Visitor visitor) {
         int count = to.segment() - from.segment() + 1;
         int last = isNewestFirst ? from.segment() : to.segment();
-        ReadAhead ahead = new ReadAhead(last, index -> segments.get(index).isOpen() || faults.containsKey(index) || matching(index, clues).isEmpty() ? null
-                : load(index));
-        try (LongWork work = LongWork.begin("reading the archive", count)) {
+        try (LongWork work = LongWork.begin("reading the archive", count); Reservation aheadMemory = memory.part()) {
+            ReadAhead ahead = clues != null && hasRoomToSpare() && aheadMemory.tryGrow(AHEAD_LIMIT_BYTES) ? new ReadAhead(last, index -> readAhead(index, clues)) : null;
             for (int done = 0; done < count; work.reach(++done)) {
                 int index = isNewestFirst ? to.segment() - done : from.segment() + done;
                 boolean isBoundary = index > from.segment() && segments.get(index).start() != Segment.Start.CONTINUES && !faults.containsKey(index);
@@ -285,17 +337,25 @@ public final class Archive {
         }
     }
 
+    /** Thread-safe. */
+    private SegmentText readAhead(int index, List<Clue> clues) {
+        Segment segment = segments.get(index);
+        return segment.isOpen() || segment.textBytes() > AHEAD_LIMIT_BYTES || faults.containsKey(index) || matching(index, clues).isEmpty() ? null
+                : loadClosed(index, segment);
+    }
+
+    /** @param ahead may be null */
     private BitSet narrow(int index, BitSet wanted, List<Clue> clues, ReadAhead ahead) {
         if (clues == null || wanted.isEmpty()) {
             return wanted;
         }
         List<Clue> matching = matching(index, clues);
-        SegmentText early = matching.isEmpty() ? null : ahead.take(index);
+        SegmentText early = matching.isEmpty() || ahead == null ? null : ahead.take(index);
         if (early != null) {
+            textMemory.resize(segments.get(index).textBytes());
             remember(index, early);
         }
-        BitSet found = new BitSet();
-        matching.forEach(clue -> found.or(text(index).holding(clue.text())));
+        BitSet found = matching.isEmpty() ? new BitSet() : text(index).holding(matching.stream().map(Clue::text).toList());
         found.and(wanted);
         return found;
     }
@@ -310,7 +370,7 @@ public final class Archive {
     private boolean visit(int index, BitSet wanted, boolean isNewestFirst, Visitor visitor) {
         int[] places = wanted.stream().toArray();
         for (int i = 0; i < places.length; i++) {
-            if (!visitor.transaction(text(index).transaction(places[isNewestFirst ? places.length - 1 - i : i]), parser(index))) {
+            if (!visitor.transaction(transaction(index, places[isNewestFirst ? places.length - 1 - i : i]), parser(index))) {
                 return false;
             }
         }
@@ -335,23 +395,54 @@ public final class Archive {
         return readText;
     }
 
-    /** Thread-safe. */
     private SegmentText load(int index) {
         Segment segment = segments.get(index);
-        Path file = files.path(segment.number(), segment.isOpen() ? ArchiveFiles.Kind.OPEN : ArchiveFiles.Kind.CLOSED);
-        return new SegmentText(file, index, segment, segment.isOpen() ? openFile.text() : read(file, () -> ClosedSegment.text(file, segment)));
+        if (!segment.isOpen() && !hasRoomToSpare()) {
+            releaseText();
+        }
+        readIndex = -1;
+        readText = null;
+        textMemory.resize(segment.isOpen() ? 0 : segment.textBytes());
+        return segment.isOpen() ? loadOpen(index, segment) : loadClosed(index, segment);
+    }
+
+    /** Thread-safe. */
+    private SegmentText loadClosed(int index, Segment segment) {
+        Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
+        return read(file, () -> ClosedSegment.lines(file, index, segment));
+    }
+
+    /** If it has to be read again, it may have grown or been closed since. It still begins with the same transactions. */
+    private SegmentText loadOpen(int index, Segment listed) {
+        Path file = files.path(listed.number(), ArchiveFiles.Kind.OPEN);
+        SegmentText text = read(file, () -> {
+            try {
+                openFile = openFile == null ? readOpen(file) : openFile;
+                return openFile.lines(file, index);
+            } catch (NoSuchFileException closedSince) {
+                Segment closed = ClosedSegment.summary(files.path(listed.number(), ArchiveFiles.Kind.CLOSED));
+                textMemory.resize(closed.textBytes());
+                return loadClosed(index, closed);
+            }
+        });
+        if (text.count() < listed.count()) {
+            throw SegmentText.miscounted(file, listed);
+        }
+        return text;
     }
 
     private void remember(int index, SegmentText text) {
-        readParser = parsers.computeIfAbsent(ByteBuffer.wrap(text.schemaText()), _ -> new RowParser(text.schema()));
+        segmentParsers.put(index, parsers.computeIfAbsent(ByteBuffer.wrap(text.schemaText()), _ -> new RowParser(text.schema())));
         readText = text;
         readIndex = index;
     }
 
     /** Reads rows under the schema that the database had in a segment. */
     public RowParser parser(int segment) {
-        text(segment);
-        return readParser;
+        if (!segmentParsers.containsKey(segment)) {
+            text(segment);
+        }
+        return segmentParsers.get(segment);
     }
 
     /** The snapshot before a segment; null if it has none. */
@@ -390,10 +481,18 @@ public final class Archive {
     /** Reads a segment and its snapshot, and returns what is wrong with them. */
     public Optional<String> check(int index) {
         try {
-            text(index);
+            requireIntact(index);
+            Segment segment = segments.get(index);
+            if (segment.isOpen()) {
+                text(index);
+            } else {
+                Path file = files.path(segment.number(), ArchiveFiles.Kind.CLOSED);
+                parsers.computeIfAbsent(ByteBuffer.wrap(read(file, () -> ClosedSegment.check(file, segment))),
+                        schemaText -> new RowParser(SegmentText.schema(file, schemaText.array())));
+            }
             if (snapshot(index) != null) {
                 readSnapshot(index, new SnapshotFile.Visitor() { });
-            } else if (segments.get(index).start() != Segment.Start.CONTINUES || index == 0 && bases(index).isEmpty()) {
+            } else if (segment.start() != Segment.Start.CONTINUES || index == 0 && bases(index).isEmpty()) {
                 throw missingSnapshot(index);
             }
             return Optional.empty();

@@ -67,6 +67,8 @@ public final class ArchiveBackup {
     /** Returns whether the copy is complete. */
     private boolean copy(Archive source) throws IOException {
         faults.clear();
+        // First, because the archive may release it to read other segments.
+        OpenSegment.Stored open = source.openFile();
         if (!target.list().get(ArchiveFiles.Kind.CLOSED).isEmpty() || !target.list().get(ArchiveFiles.Kind.OPEN).isEmpty()) {
             requireContinuation(source, Archive.open(target.directory()));
         }
@@ -82,7 +84,6 @@ public final class ArchiveBackup {
                 }
             }
         }
-        OpenSegment.Stored open = source.openFile();
         if (open != null) {
             target.create(open.segment().number(), ArchiveFiles.Kind.OPEN, out -> out.write(open.file(), 0, open.lengthBytes()));
             copiedBytes += open.lengthBytes();

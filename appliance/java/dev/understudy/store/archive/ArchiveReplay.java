@@ -31,7 +31,9 @@ public final class ArchiveReplay {
     private static LongSummaryStatistics hashes(Archive archive, int base, Point point) {
         LongSummaryStatistics hashes = new LongSummaryStatistics();
         RowHash hash = new RowHash();
-        new PastContents(archive, base, point, archive.parser(point.segment())).forEachRow(_ -> true, (table, row) -> hashes.accept(hash.of(table, row)));
+        try (PastContents contents = new PastContents(archive, base, point, archive.parser(point.segment()))) {
+            contents.forEachRow(_ -> true, (table, row) -> hashes.accept(hash.of(table, row)));
+        }
         return hashes;
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.store.archive;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
@@ -132,7 +133,7 @@ public final class ArchiveWriter implements Closeable {
         Path file = files.path(lastNumber, ArchiveFiles.Kind.CLOSED);
         DatabaseSchema schema;
         try {
-            schema = Archive.read(file, () -> new SegmentText(file, 0, lastClosed, ClosedSegment.text(file, lastClosed))).schema();
+            schema = SegmentText.schema(file, Archive.read(file, () -> ClosedSegment.check(file, lastClosed)));
         } catch (ArchiveException e) {
             LOG.warn("archive segment {}; archiving continues; check the archive with: understudy verify", e.getMessage());
             return;
@@ -211,9 +212,9 @@ public final class ArchiveWriter implements Closeable {
     }
 
     /** The archive with all that has been added. */
-    public Archive read() throws IOException {
+    public Archive read(Reservation memory) throws IOException {
         flush();
-        return Archive.open(files.directory());
+        return Archive.open(files.directory(), memory);
     }
 
     /** @param damagedNumber that of the last damaged file, or 0 */

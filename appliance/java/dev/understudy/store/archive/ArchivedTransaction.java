@@ -12,6 +12,9 @@ import dev.understudy.store.record.ExactDatumWriter;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A line of a segment: {@code [ID,DATE,CLIENT,COMMENT,{TABLE:{UUID:[REMOVED,ADDED]}}]}, where the last two are as in {@link RowDelta}. Its rows are parsed on
@@ -22,13 +25,15 @@ public final class ArchivedTransaction {
     private final Point after;
     private final String id;
     private final Provenance provenance;
-    private final JsonReader reader;
-    private final int rowsFrom;
+    private final Supplier<JsonReader> reader;
+    /** From the start of the line, which moves when its segment is closed. */
+    private final int rowsOffset;
 
-    ArchivedTransaction(Path file, Point after, JsonReader line) {
+    ArchivedTransaction(Path file, Point after, JsonReader line, Supplier<JsonReader> again) {
         this.file = file;
         this.after = after;
-        this.reader = line;
+        this.reader = again;
+        int lineStart = line.position();
         line.beginArray();
         line.nextElement();
         id = line.readString();
@@ -42,7 +47,7 @@ public final class ArchivedTransaction {
         line.nextElement();
         provenance = new Provenance(dateMs, client, line.readString());
         line.nextElement();
-        rowsFrom = line.position();
+        rowsOffset = line.position() - lineStart;
     }
 
     /** @param rows table by table */
@@ -93,15 +98,25 @@ public final class ArchivedTransaction {
     }
 
     /**
+     * Parses one row at a time, as the stream is consumed.
+     *
      * @throws ArchiveException when they are malformed
      * @throws OvsdbException when a value does not match the parser's schema
      */
-    public List<RowDelta> rows(RowParser parser) {
-        reader.seek(rowsFrom);
-        try {
-            return parser.deltas(reader);
-        } catch (JsonException e) {
-            throw Archive.damaged(file, e.getMessage());
-        }
+    public Stream<RowDelta> rows(RowParser parser) {
+        return rows(parser, _ -> true);
+    }
+
+    /** Skips the values of the rows that are not wanted. */
+    public Stream<RowDelta> rows(RowParser parser, Predicate<RowKey> isWanted) {
+        JsonReader line = reader.get();
+        line.seek(line.position() + rowsOffset);
+        return Stream.of(line).mapMulti((text, consumer) -> {
+            try {
+                parser.forEachDelta(text, isWanted, consumer);
+            } catch (JsonException e) {
+                throw Archive.damaged(file, e.getMessage());
+            }
+        });
     }
 }

@@ -5,9 +5,7 @@ import dev.understudy.data.engine.Row;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -47,23 +45,5 @@ public interface Contents {
             }
         });
         return found;
-    }
-
-    /** What leads from these contents to others of the same schema. Reads these twice, and holds only a hash of each row that does not differ. */
-    default NetDeltas changesTo(Contents other) {
-        RowHash hash = new RowHash();
-        Map<RowKey, Long> unmatched = new HashMap<>();
-        forEachRow(table -> true, (table, row) -> unmatched.put(new RowKey(table, row.uuid()), hash.of(table, row)));
-        List<RowDelta> came = new ArrayList<>();
-        other.forEachRow(table -> true, (table, row) -> {
-            if (!unmatched.remove(new RowKey(table, row.uuid()), hash.of(table, row))) {
-                came.add(new RowDelta(table, row.uuid(), null, row.copyColumns()));
-            }
-        });
-        NetDeltas changes = new NetDeltas();
-        changes.add(find(unmatched.keySet()).entrySet().stream()
-                .map(row -> new RowDelta(row.getKey().table(), row.getKey().uuid(), row.getValue(), null)).toList());
-        changes.add(came);
-        return changes;
     }
 }

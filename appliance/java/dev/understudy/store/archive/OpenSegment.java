@@ -7,7 +7,6 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.FileIdentity;
-import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,11 +40,15 @@ final class OpenSegment implements Closeable {
     /**
      * The part of a file that counts.
      *
-     * @param text as a {@link SegmentText}
      * @param file all that was read
      * @param isDamaged whether intact lines follow that part, so that it does not just end in a torn write
      */
-    record Stored(Segment segment, byte[] text, byte[] file, int lengthBytes, boolean isDamaged) {}
+    record Stored(Segment segment, byte[] file, int lengthBytes, boolean isDamaged) {
+        /** @param index that of the segment in its archive */
+        SegmentText lines(Path path, int index) {
+            return new SegmentText(path, index, segment, file, lengthBytes);
+        }
+    }
 
     private OpenSegment(ArchiveFiles files, Segment segment, DatabaseSchema schema, JsonWriter text) {
         this.text = text;
@@ -73,17 +76,16 @@ final class OpenSegment implements Closeable {
      * @throws OvsdbException when it has a value that does not match its schema
      */
     static OpenSegment resume(ArchiveFiles files, Stored stored) throws IOException {
-        SegmentText lines = new SegmentText(files.path(stored.segment().number(), ArchiveFiles.Kind.OPEN), 0, stored.segment(), stored.text());
-        OpenSegment open = new OpenSegment(files, stored.segment(), lines.schema(), new JsonWriter());
+        SegmentText lines = stored.lines(files.path(stored.segment().number(), ArchiveFiles.Kind.OPEN), 0);
+        OpenSegment open = new OpenSegment(files, stored.segment(), lines.schema(), lines.lines());
         RowParser parser = new RowParser(open.schema);
         Tally tally = Tally.EMPTY;
         for (int index = 0; index < lines.count(); index++) {
-            ArchivedTransaction transaction = lines.transaction(index);
-            List<RowDelta> rows = transaction.rows(parser);
+            ArchivedTransaction transaction = lines.transaction(index, () -> lines);
+            List<RowDelta> rows = transaction.rows(parser).toList();
             tally = tally.plus(open.note(transaction.id(), transaction.provenance(), rows));
         }
         open.segment = open.segment.with(open.segment.after(), open.segment.count(), open.segment.textBytes(), tally);
-        open.text.append(stored.text(), 0, stored.text().length);
         open.attach(stored.lengthBytes());
         return open;
     }
@@ -99,7 +101,6 @@ final class OpenSegment implements Closeable {
 
     static Stored read(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        ByteArrayOutputStream text = new ByteArrayOutputStream(bytes.length);
         Segment segment = null;
         int counted = 0;
         boolean isDamaged = false;
@@ -107,7 +108,6 @@ final class OpenSegment implements Closeable {
             SummaryLine line = SummaryLine.parse(bytes, start, end);
             isDamaged = line != null && line.number("crc") != SummaryLine.crc(bytes, counted, start);
             if (line != null && !isDamaged) {
-                text.write(bytes, counted, start - counted);
                 segment = Segment.of(line);
                 counted = end + 1;
             }
@@ -115,7 +115,7 @@ final class OpenSegment implements Closeable {
         if (segment == null) {
             throw new DamagedFileException(file, "its first lines are damaged");
         }
-        return new Stored(segment, text.toByteArray(), bytes, counted, isDamaged);
+        return new Stored(segment, bytes, counted, isDamaged);
     }
 
     Segment segment() {
@@ -145,7 +145,7 @@ final class OpenSegment implements Closeable {
     private Tally note(String id, Provenance provenance, List<RowDelta> rows) {
         keys.add(id, rows);
         lastDateMs = provenance.dateMs() > 0 ? provenance.dateMs() : lastDateMs;
-        return Tally.of(provenance, rows);
+        return Tally.of(provenance, rows.stream());
     }
 
     /** The date of the last transaction, or of the start. */

@@ -1,5 +1,6 @@
 package dev.understudy.store.archive;
 
+import dev.understudy.base.memory.NoRoomException;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
@@ -12,6 +13,7 @@ import dev.understudy.store.record.SnapshotWriter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,8 +21,9 @@ import java.util.function.Predicate;
 
 /**
  * The database at a point of its archive: the nearest snapshot, and the net changes from there, forward or backward. Only those changes are held in memory.
+ * If they do not fit, the database is read in slices.
  */
-public final class PastContents implements Contents {
+public final class PastContents implements Contents, AutoCloseable {
     private static final int ATTEMPTS_LIMIT = 3;
 
     private final Archive archive;
@@ -30,6 +33,8 @@ public final class PastContents implements Contents {
     private final RowParser parser;
     /** The index of the segment before which the snapshot is. */
     private final int base;
+    private final Point point;
+    /** Null if they do not fit. */
     private final NetDeltas changes;
 
     PastContents(Archive archive, int base, Point point, RowParser wanted) {
@@ -38,7 +43,38 @@ public final class PastContents implements Contents {
         this.converter = new RowConverter(archive, wanted);
         this.parser = converter.source(point.segment());
         this.base = base;
-        this.changes = NetDeltas.between(archive, new Point(base, 0), point, parser);
+        this.point = point;
+        this.changes = sumIfFitting();
+    }
+
+    /** Leaves half of the room to the reader. */
+    private NetDeltas sumIfFitting() {
+        long roomBytes = archive.memory().roomBytes();
+        try {
+            NetDeltas all = NetDeltas.atOnce(archive, new Point(base, 0), point, parser);
+            if (archive.memory().roomBytes() >= roomBytes / 2) {
+                return all;
+            }
+            all.close();
+            return null;
+        } catch (NoRoomException tooMany) {
+            return null;
+        }
+    }
+
+    private void forEachSlice(Consumer<NetDeltas> consumer) {
+        if (changes == null) {
+            NetDeltas.forEachSlice(archive, new Point(base, 0), point, parser, _ -> true, consumer);
+        } else {
+            consumer.accept(changes);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (changes != null) {
+            changes.close();
+        }
     }
 
     /**
@@ -47,6 +83,19 @@ public final class PastContents implements Contents {
      * @param parser says under which schema the rows are wanted
      */
     public static <T> T read(Archive archive, Point point, RowParser parser, Function<PastContents, T> reader) {
+        return open(archive, point, parser, contents -> {
+            try (contents) {
+                return reader.apply(contents);
+            }
+        });
+    }
+
+    /** The contents at a point, for as long as the archive's memory is reserved. A damaged snapshot is not replaced by another. */
+    public static PastContents open(Archive archive, Point point, RowParser parser) {
+        return open(archive, point, parser, contents -> contents);
+    }
+
+    private static <T> T open(Archive archive, Point point, RowParser parser, Function<PastContents, T> reader) {
         archive.requireIntact(point.segment());
         ArchiveException first = null;
         for (int base : archive.bases(point.segment()).stream().limit(ATTEMPTS_LIMIT).toList()) {
@@ -122,6 +171,8 @@ public final class PastContents implements Contents {
         private final Predicate<TableSchema> wanted;
         /** Null while the rows are skipped. */
         private TableSchema current;
+        private NetDeltas slice;
+        private List<RowDelta> deltas;
         private int appliedCount;
 
         Reading(Predicate<TableSchema> wanted) {
@@ -133,8 +184,17 @@ public final class PastContents implements Contents {
         abstract void changed(TableSchema table, UuidAtom uuid, Datum[] columns);
 
         final void run() {
+            forEachSlice(this::read);
+        }
+
+        private void read(NetDeltas next) {
+            slice = next;
+            deltas = next.rows();
+            appliedCount = 0;
             archive.readSnapshot(base, this);
-            if (appliedCount != changes.rows().stream().filter(delta -> wanted.test(delta.table())).count()) {
+            long wantedCount = deltas.stream().filter(delta -> wanted.test(delta.table())).count();
+            deltas = null;
+            if (appliedCount != wantedCount) {
                 throw misfit("the snapshot lacks rows that the transactions change");
             }
         }
@@ -143,7 +203,7 @@ public final class PastContents implements Contents {
         public final void table(String name) {
             TableSchema table = parser.schema().table(name);
             current = table != null && wanted.test(table) ? table : null;
-            for (RowDelta delta : changes.rows()) {
+            for (RowDelta delta : deltas) {
                 if (delta.table() == current && delta.isInsert()) {
                     appliedCount++;
                     changed(current, delta.uuid(), delta.added());
@@ -153,10 +213,11 @@ public final class PastContents implements Contents {
 
         @Override
         public final void row(UuidAtom uuid, byte[] line, int from, int to) {
-            if (current == null) {
+            RowKey key = new RowKey(current, uuid);
+            if (current == null || !slice.range().contains(key)) {
                 return;
             }
-            RowDelta delta = changes.get(new RowKey(current, uuid));
+            RowDelta delta = slice.get(key);
             if (delta == null) {
                 unchanged(current, uuid, line, from, to);
                 return;

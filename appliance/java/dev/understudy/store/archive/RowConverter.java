@@ -11,10 +11,9 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.Interner;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Brings archived rows under a later schema, as the conversions since then have done with the database. A value may have more or fewer elements than its new
@@ -44,18 +43,13 @@ public final class RowConverter {
     }
 
     /** Without the tables and columns that the target lacks. */
-    public List<RowDelta> rows(ArchivedTransaction transaction) {
+    public Stream<RowDelta> rows(ArchivedTransaction transaction) {
         int segment = transaction.after().segment();
-        List<RowDelta> converted = new ArrayList<>();
-        for (RowDelta row : transaction.rows(source(segment))) {
-            TableSchema table = target.schema().table(row.table().name());
+        return transaction.rows(source(segment), row -> target.schema().table(row.table().name()) != null).map(row -> {
             boolean isWhole = row.isInsert() || row.isDelete();
-            if (table != null) {
-                converted.add(new RowDelta(table, row.uuid(), values(segment, row.table(), row.removed(), isWhole),
-                        values(segment, row.table(), row.added(), isWhole)));
-            }
-        }
-        return converted;
+            return new RowDelta(target.schema().table(row.table().name()), row.uuid(), values(segment, row.table(), row.removed(), isWhole),
+                    values(segment, row.table(), row.added(), isWhole));
+        });
     }
 
     /**

@@ -22,6 +22,9 @@ import java.util.List;
  * @param added the same for the elements that came; the whole row if it was inserted; null if it was deleted
  */
 public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[] added) {
+    /** The record, its UUID and the headers of its arrays. */
+    private static final int OWN_BYTES = 96;
+
     /** The rows whose persistent columns a transaction changed, table by table. */
     public static List<RowDelta> of(Changes changes) {
         List<RowDelta> deltas = new ArrayList<>();
@@ -105,6 +108,19 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
 
     public RowKey key() {
         return new RowKey(table, uuid);
+    }
+
+    /** An estimate of the heap that this takes if it shares nothing. */
+    public long footprintBytes() {
+        return OWN_BYTES + footprintBytes(removed) + footprintBytes(added);
+    }
+
+    private static long footprintBytes(Datum[] values) {
+        long bytes = 0;
+        for (int i = 0; values != null && i < values.length; i++) {
+            bytes += Integer.BYTES + (values[i] == null ? 0 : values[i].footprintBytes());
+        }
+        return bytes;
     }
 
     public boolean isInsert() {

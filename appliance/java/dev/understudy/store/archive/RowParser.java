@@ -11,9 +11,10 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads archived rows under the schema that they were written under; {@link RowConverter} brings them under another. Used by one thread. */
 public final class RowParser {
@@ -36,8 +37,7 @@ public final class RowParser {
         return schema;
     }
 
-    List<RowDelta> deltas(JsonReader reader) {
-        List<RowDelta> deltas = new ArrayList<>();
+    void forEachDelta(JsonReader reader, Predicate<RowKey> isWanted, Consumer<RowDelta> consumer) {
         reader.beginObject();
         while (reader.nextMember()) {
             TableSchema table = reader.nameIn(schema.tablesByName());
@@ -47,10 +47,14 @@ public final class RowParser {
             }
             reader.beginObject();
             while (reader.nextMember()) {
-                deltas.add(delta(table, UuidAtom.parse(reader.text(), reader.spanStart(), reader.spanEnd()), reader));
+                UuidAtom uuid = UuidAtom.parse(reader.text(), reader.spanStart(), reader.spanEnd());
+                if (uuid == null || isWanted.test(new RowKey(table, uuid))) {
+                    consumer.accept(delta(table, uuid, reader));
+                } else {
+                    reader.skipValue();
+                }
             }
         }
-        return deltas;
     }
 
     private RowDelta delta(TableSchema table, UuidAtom uuid, JsonReader reader) {

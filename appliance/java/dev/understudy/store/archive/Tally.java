@@ -3,7 +3,7 @@ package dev.understudy.store.archive;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonWriter;
 import java.io.IOException;
-import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Figures about the transactions of a segment, so that a search by time or a chart need not read it.
@@ -14,15 +14,11 @@ import java.util.List;
 public record Tally(long earliestMs, long latestMs, long rollbacks, long inserted, long changed, long deleted) {
     public static final Tally EMPTY = new Tally(Long.MAX_VALUE, 0, 0, 0, 0, 0);
 
-    public static Tally of(Provenance provenance, List<RowDelta> rows) {
-        int inserted = 0;
-        int deleted = 0;
-        for (RowDelta row : rows) {
-            inserted += row.isInsert() ? 1 : 0;
-            deleted += row.isDelete() ? 1 : 0;
-        }
+    public static Tally of(Provenance provenance, Stream<RowDelta> rows) {
+        int[] counts = new int[3];
+        rows.forEach(row -> counts[row.isInsert() ? 0 : row.isDelete() ? 2 : 1]++);
         return new Tally(provenance.isDated() ? provenance.dateMs() : Long.MAX_VALUE, provenance.isDated() ? provenance.dateMs() : 0,
-                provenance.isRollback() ? 1 : 0, inserted, rows.size() - inserted - deleted, deleted);
+                provenance.isRollback() ? 1 : 0, counts[0], counts[1], counts[2]);
     }
 
     public Tally plus(Tally other) {

@@ -29,6 +29,19 @@ class ReservationTest {
     }
 
     @Test
+    void aPartEndsWithItsWholeAtTheLatest() {
+        Reservation plan = budget.reserve("the plan", 100 * KB);
+        Reservation attempt = plan.part();
+        Reservation text = attempt.part();
+        text.resize(300 * KB);
+        assertEquals(400 * KB, plan.bytes());
+        attempt.close();
+        assertFalse(text.tryGrow(1));
+        text.close();
+        assertEquals(100 * KB, budget.usedBytes());
+    }
+
+    @Test
     void cachesAreDroppedOnlyIfThatMakesRoom() {
         Account cache = budget.open();
         budget.setCacheDropper(() -> cache.set(Use.CACHES, 0));

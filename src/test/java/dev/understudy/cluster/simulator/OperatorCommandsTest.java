@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.timeline.Request;
 import dev.understudy.store.archive.ArchiveException;
@@ -70,7 +71,7 @@ class OperatorCommandsTest extends Scenario {
     /** The answer or the refusal. */
     private static String answer(Node node, BooleanSupplier isAbandoned, Request.Kind kind, String... arguments) {
         try {
-            return node.server().audits().choose(X).answer(new Request(kind, List.of(arguments)), isAbandoned);
+            return node.server().audits().choose(X).answer(new Request(kind, List.of(arguments)), isAbandoned, Reservation.unlimited());
         } catch (ArchiveException | AdministrationException e) {
             return e.getMessage();
         }

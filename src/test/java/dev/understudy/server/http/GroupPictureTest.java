@@ -3,6 +3,7 @@ package dev.understudy.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.Health;
@@ -50,7 +51,7 @@ class GroupPictureTest {
                 false, Set.of(), List.of());
         ToldMembers group = new ToldMembers("b", List.of(
                 ToldMembers.member("a", false, Presence.PRESENT, report(DatabaseReport.Role.ACTIVE, Health.GOOD, "read and write", "")), c));
-        Html page = new Html();
+        Html page = new Html(Reservation.unlimited());
         GroupPicture.draw(new DatabaseStatus("nb", own, List.of(), 0, ""), new CopyStatus("nb", "backup", true, true, 0, Health.GOOD, true, ""), B, group,
                 page);
         return page.toString();

@@ -90,7 +90,7 @@ public final class ArchiveTarget implements FuzzTarget {
         Segment closed = ClosedSegment.summary(closedFile);
         OpenSegment.Stored open = OpenSegment.read(written.path(2, ArchiveFiles.Kind.OPEN));
         for (byte[] part : List.of(members(closed).name("filter_bytes").value(FILTER.length).toByteArray(), ClosedSegment.text(closedFile, closed),
-                members(open.segment()).toByteArray(), open.text())) {
+                members(open.segment()).toByteArray(), open.lines(closedFile, 1).lines().toByteArray())) {
             input.write('\f');
             input.write(part);
         }
@@ -142,7 +142,7 @@ public final class ArchiveTarget implements FuzzTarget {
             Archive archive = Archive.open(files.directory());
             boolean isIntact = archive.check().isEmpty();
             for (List<Archive.Clue> clues : Arrays.asList(null, List.of(Archive.Clue.ofLabel("b")))) {
-                archive.scan(archive.start(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (each, parser) -> each.rows(parser) != null));
+                archive.scan(archive.start(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (each, parser) -> each.rows(parser).toList() != null));
             }
             if (isIntact) {
                 ArchiveReplay.run(archive);

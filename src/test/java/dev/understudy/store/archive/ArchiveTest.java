@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
@@ -133,7 +134,7 @@ class ArchiveTest {
     }
 
     private static Contents restore(Archive archive, String id) {
-        return PastContents.read(archive, archive.find(id).after(), new RowParser(SCHEMA), contents -> contents);
+        return PastContents.open(archive, archive.find(id).after(), new RowParser(SCHEMA));
     }
 
     private static long hash(Contents contents) {
@@ -160,7 +161,7 @@ class ArchiveTest {
             String other = ids.get(random.nextInt(ids.size()));
             NetDeltas net = NetDeltas.between(archive, archive.find(ids.get(i)).after(), archive.find(other).after(), new RowParser(SCHEMA));
             assertEquals(hash(restore(archive, other)) - hash(contents), net.rows().stream().mapToLong(new RowHash()::of).sum());
-            assertEquals(contents.changesTo(restore(archive, other)).rows().size(), net.rows().size());
+            assertEquals(ContentsComparison.changes(contents, restore(archive, other), archive.memory()).rows().size(), net.rows().size());
         }
     }
 
@@ -202,7 +203,7 @@ class ArchiveTest {
         write(tiny);
         try (ArchiveWriter writer = new ArchiveWriter(directory, tiny, () -> nowMs, () -> nowMs)) {
             writer.flush();
-            assertEquals(states.getLast(), state(restore(writer.read(), ids.getLast())));
+            assertEquals(states.getLast(), state(restore(writer.read(Reservation.unlimited()), ids.getLast())));
             assertTrue(writer.window().isCramped());
         }
     }

@@ -43,7 +43,7 @@ class MalformedArchiveTest {
     void aReaderReportsTheFault(String pattern, String replacement, String fault) throws IOException {
         Archive archive = Archive.open(edited(pattern, replacement));
         String message = assertThrows(ArchiveException.class, () -> {
-            archive.scan(archive.start(), archive.end(), false, null, (transaction, parser) -> !transaction.rows(parser).isEmpty());
+            archive.scan(archive.start(), archive.end(), false, null, (transaction, parser) -> !transaction.rows(parser).toList().isEmpty());
             ArchiveReplay.run(archive);
         }).getMessage();
         assertTrue(message.contains(fault), message);

@@ -1,0 +1,85 @@
+package dev.understudy.server.metrics;
+
+import dev.understudy.base.memory.Account;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+
+/** Writes gauges that have a line for each row or element, part by part, in Prometheus' text format. One thread at a time, except for {@link #close}. */
+public final class ContentMetrics {
+    /** A part ends with the first line beyond this. */
+    private static final int PART_CHARACTERS = 32 << 10;
+    /** A part exists as characters, as bytes, and in the socket's buffer. */
+    static final int BUFFER_BYTES = 4 * PART_CHARACTERS;
+
+    private final Iterator<Gauge> gauges;
+    private final Account pins;
+    private String name;
+    private boolean hasHeading;
+    private Iterator<Iterator<Sample>> rows = Collections.emptyIterator();
+    private Iterator<Sample> samples = Collections.emptyIterator();
+
+    /** @param rows the samples of each row, which are computed as they are taken */
+    record Gauge(String name, Iterator<Iterator<Sample>> rows) {}
+
+    /** @param labels names and values in turn, sorted by name */
+    record Sample(double value, String... labels) {}
+
+    /** @param pins is charged for the old rows that this keeps in memory */
+    ContentMetrics(List<Gauge> gauges, Account pins) {
+        this.gauges = gauges.iterator();
+        this.pins = pins;
+    }
+
+    /**
+     * Returns null after the last part.
+     *
+     * @throws CancellationException if it was closed, also by the budget
+     */
+    public byte[] next() {
+        if (pins.isClosed()) {
+            throw new CancellationException("the scrape was ended to free its memory");
+        }
+        StringBuilder text = new StringBuilder();
+        while (text.length() < PART_CHARACTERS && advance()) {
+            write(samples.next(), text);
+        }
+        return text.isEmpty() ? null : text.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns whether there is another sample. */
+    private boolean advance() {
+        while (!samples.hasNext()) {
+            if (rows.hasNext()) {
+                samples = rows.next();
+            } else if (gauges.hasNext()) {
+                Gauge gauge = gauges.next();
+                name = gauge.name();
+                rows = gauge.rows();
+                hasHeading = false;
+            } else {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void write(Sample sample, StringBuilder text) {
+        if (!hasHeading) {
+            text.append("# HELP ").append(name).append(' ').append(MetricCatalogue.entry(name).help()).append("\n# TYPE ").append(name).append(" gauge\n");
+            hasHeading = true;
+        }
+        text.append(name);
+        for (int i = 0; i < sample.labels().length; i += 2) {
+            text.append(i == 0 ? '{' : ',').append(sample.labels()[i]).append("=\"")
+                    .append(Scrape.plainLabel(sample.labels()[i + 1]).replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+        }
+        text.append("} ").append(sample.value()).append('\n');
+    }
+
+    public void close() {
+        pins.close();
+    }
+}

@@ -100,13 +100,25 @@ public record Condition(List<Clause> clauses) {
         return clauses.isEmpty();
     }
 
-    /** About how many {@link Effort} steps the test of one row takes. */
-    long steps() {
-        long steps = 0;
+    /** Whether the test of a row may take more than one {@link Effort} step for each clause. */
+    boolean comparesSets() {
         for (Clause clause : clauses) {
-            steps += clause instanceof Comparison comparison ? Math.max(1, comparison.argument().size()) : 1;
+            if (clause instanceof Comparison comparison && comparison.argument().size() > 1) {
+                return true;
+            }
         }
-        return Math.max(1, steps);
+        return false;
+    }
+
+    /** At most how many elements the test of a row compares. */
+    long elementSteps(Row row) {
+        long steps = 0;
+        for (int i = 0; i < clauses.size(); i++) {
+            if (clauses.get(i) instanceof Comparison comparison) {
+                steps += Math.min(comparison.argument().size(), row.get(comparison.column()).size());
+            }
+        }
+        return steps;
     }
 
     /** What a column must be equal to for all clauses to hold, or null when none says so. */

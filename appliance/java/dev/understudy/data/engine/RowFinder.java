@@ -27,9 +27,13 @@ final class RowFinder {
         if (table.slotLimit() > scanLimitRows) {
             throw new EffortExceeded();
         }
-        effort.spend(table.slotLimit() + table.rowCount() * (condition.steps() - 1));
+        effort.spend((long) table.slotLimit() * Math.max(1, condition.clauses().size()));
+        boolean comparesSets = condition.comparesSets();
         for (int slot = 0; slot < table.slotLimit(); slot++) {
             Row row = table.row(slot);
+            if (comparesSets && row != null) {
+                effort.spend(condition.elementSteps(row));
+            }
             if (row != null && condition.matchesAll(row)) {
                 add(slot);
             }

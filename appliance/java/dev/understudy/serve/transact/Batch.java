@@ -100,11 +100,18 @@ public final class Batch {
         afterwards.add(action);
     }
 
+    int changedRows() {
+        int rows = 0;
+        for (Executed one : executed) {
+            rows += one.isChange() ? one.changes().rowCount() : 0;
+        }
+        return rows;
+    }
+
     /** An estimate of the memory that it takes to keep this. */
     long sizeBytes() {
-        long bytes = answers.array().length;
+        long bytes = answers.array().length + (long) changedRows() * EXECUTED_BYTES;
         for (Executed one : executed) {
-            bytes += one.isChange() ? (long) one.changes().rowCount() * EXECUTED_BYTES : 0;
             bytes += EXECUTED_BYTES + (one.transaction() == null ? 0 : one.transaction().request().text().length);
         }
         return bytes;

@@ -86,6 +86,7 @@ public final class Execution {
         this.means = means;
         this.account = means.budget().open();
         writer.endBatches(transactor::isBatchOver, this::endBatch);
+        writer.avoidLoopsWhile(transactor.gate()::holdsLargeBatch);
     }
 
     /** What executes; for the writer. */

@@ -30,15 +30,17 @@ public final class ReleaseGate {
     private static final long OPEN = Long.MAX_VALUE;
     /** How many batches are kept to be used again. */
     private static final int SPARE_BATCHES = 32;
+    private static final int LARGE_BATCH_ROWS = 4096;
 
     /** A batch that is held, with all that was executed since the one before. */
-    private record Held(Batch batch, long index, long sizeBytes, long sinceMs, long sinceNs) {}
+    private record Held(Batch batch, long index, long sizeBytes, boolean isLarge, long sinceMs, long sinceNs) {}
 
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private final ArrayDeque<Batch> spare = new ArrayDeque<>();
     private final Account account;
     private volatile long released = OPEN;
     private long shown;
+    private int largeBatches;
     /** Up to which index something was shown before it was released, and who waits for that. */
     private long ahead;
     private volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
@@ -120,6 +122,11 @@ public final class ReleaseGate {
         return account.budget().windowBytes();
     }
 
+    /** Whether showing what is held, or reading the contents without it, takes too long for an I/O loop. */
+    boolean holdsLargeBatch() {
+        return largeBatches > 0;
+    }
+
     /** Whether no more may be held. */
     boolean isFull() {
         return held.size() >= HELD_LIMIT_BATCHES || !held.isEmpty() && heldBytes() >= limitBytes();
@@ -147,7 +154,8 @@ public final class ReleaseGate {
 
     /** Holds a batch that saw everything up to an index; returns an empty one to go on with. */
     Batch hold(Batch batch, long index, long nowMs) {
-        Held one = new Held(batch, index, batch.sizeBytes(), nowMs, System.nanoTime());
+        Held one = new Held(batch, index, batch.sizeBytes(), batch.changedRows() > LARGE_BATCH_ROWS, nowMs, System.nanoTime());
+        largeBatches += one.isLarge() ? 1 : 0;
         held.addLast(one);
         account.add(Use.UNCOMMITTED, one.sizeBytes());
         writers = null;
@@ -171,6 +179,7 @@ public final class ReleaseGate {
     }
 
     private void forget(Held one) {
+        largeBatches -= one.isLarge() ? 1 : 0;
         account.add(Use.UNCOMMITTED, -one.sizeBytes());
         writers = null;
         releasedContents = null;

@@ -84,6 +84,7 @@ public final class Writer {
     private final Executor thread;
     private BooleanSupplier isBatchFull = () -> false;
     private Runnable endOfBatch = () -> { };
+    private BooleanSupplier isEveryTaskLong = () -> false;
     /** Who may work on the database now. Not volatile: a thread sees itself here only as long as it is so. */
     private Thread running = Thread.currentThread();
 
@@ -102,6 +103,11 @@ public final class Writer {
     void endBatches(BooleanSupplier isFull, Runnable end) {
         isBatchFull = isFull;
         endOfBatch = end;
+    }
+
+    /** Keeps all tasks off the I/O loops while a condition holds, which is tested on the writer. Call when {@link #endBatches} may be called. */
+    void avoidLoopsWhile(BooleanSupplier condition) {
+        isEveryTaskLong = condition;
     }
 
     /** Where somebody brings a short task who may do a little of the work of others, but not all of it: he runs the first batch, and a thread the rest. */
@@ -221,7 +227,7 @@ public final class Writer {
             if (task == null) {
                 break;
             }
-            needsThread = !mayTakeLong && task.isLong() || !isDone(task, mayTakeLong);
+            needsThread = !mayTakeLong && (task.isLong() || isEveryTaskLong.getAsBoolean()) || !isDone(task, mayTakeLong);
             if (needsThread) {
                 putBack(task);
             }

@@ -1,6 +1,7 @@
 package dev.understudy.serve.transact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.TransactOutcome;
@@ -8,6 +9,9 @@ import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,29 @@ class ReleaseGateTest {
                 .forEach(row -> keys.add(Long.parseLong(row.get(snapshot.tables().getFirst().schema().column("k").index()).toString()))), theatre.thread);
         theatre.run();
         return keys.stream().sorted().toList().toString();
+    }
+
+    private boolean runsOnLoop() {
+        Theatre.Queue loop = new Theatre.Queue();
+        AtomicBoolean hasRun = new AtomicBoolean();
+        theatre.model.execute(() -> hasRun.set(true), loop);
+        loop.run();
+        boolean hasRunOnLoop = hasRun.get();
+        theatre.run();
+        assertTrue(hasRun.get());
+        return hasRunOnLoop;
+    }
+
+    @Test
+    void noTaskRunsOnALoopWhileALargeBatchIsHeld() {
+        theatre.insert(-1);
+        theatre.run();
+        assertTrue(runsOnLoop());
+        theatre.submit(IntStream.range(0, 5_000).mapToObj(k -> "{'op':'insert','table':'a','row':{'k':" + k + "}}").collect(Collectors.joining(",")));
+        theatre.run();
+        assertFalse(runsOnLoop());
+        release(2);
+        assertTrue(runsOnLoop());
     }
 
     @Test

@@ -47,7 +47,7 @@ final class Deployment implements AfterEachCallback {
     private Path directory;
     private int heapMib;
 
-    enum Kind { STANDALONE, ARCHIVING, PAIR, UNEQUAL_PAIR, PAIR_WITH_WITNESS, CLUSTER, RELAY }
+    enum Kind { STANDALONE, ARCHIVING, PAIR, UNEQUAL_PAIR, FORWARDING_PAIR, PAIR_WITH_WITNESS, CLUSTER, RELAY }
 
     interface Task {
         void run() throws Exception;
@@ -64,6 +64,10 @@ final class Deployment implements AfterEachCallback {
                 add("a", copy(contents, "a"), "--server-name=a", "--sync-from=unix:" + directory.resolve("b.sock"), "--active");
                 this.heapMib /= kind == Kind.UNEQUAL_PAIR ? 4 : 1;
                 add("b", copy(contents, "b"), "--server-name=b", "--sync-from=" + leader().remote());
+            }
+            case FORWARDING_PAIR -> {
+                add("a", copy(contents, "a"), "--server-name=a", "--forward-writes", "--sync-from=unix:" + directory.resolve("b.sock"), "--active");
+                add("b", copy(contents, "b"), "--server-name=b", "--forward-writes", "--sync-from=" + leader().remote());
             }
             case PAIR_WITH_WITNESS -> startWithWitness(contents);
             case CLUSTER -> startCluster(contents);
@@ -113,10 +117,6 @@ final class Deployment implements AfterEachCallback {
             Program.of(ServerKind.OURS.tool()).with(servers.isEmpty()
                     ? List.of("--election-timer=" + ELECTION_TIMER_MS, "create-cluster", file, contents.toString(), first)
                     : List.of("join-cluster", file, "db", "tcp:127.0.0.1:" + Ports.free(), first)).output();
-            if (servers.isEmpty()) {
-                // The first start converts the file, which takes several times its size.
-                ServerProcess.plan(ServerKind.OURS, directory).name("first").database(Path.of(file)).start().close();
-            }
             add(name, file);
         }
     }

@@ -60,7 +60,7 @@ final class Flows {
         }
     }
 
-    private static UUID uuid(int number) {
+    static UUID uuid(int number) {
         SplittableRandom random = new SplittableRandom(number);
         return new UUID(random.nextLong(), random.nextLong());
     }

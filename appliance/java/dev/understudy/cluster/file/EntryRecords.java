@@ -24,9 +24,10 @@ public final class EntryRecords {
     private static final byte[] NO_SCHEMA = "null,".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NO_TRANSACTION = ",null".getBytes(StandardCharsets.US_ASCII);
     private static final int ID_CHARACTERS = 36;
-    private static final int KEPT_LIMIT_BYTES = 1 << 20;
+    /** Buffers that grew beyond this are not kept, because the memory budget does not count them. */
+    private static final int KEPT_LIMIT_BYTES = 256 << 10;
 
-    private final AppendBuffer records = new AppendBuffer(FileKind.CLUSTERED);
+    private AppendBuffer records = new AppendBuffer(FileKind.CLUSTERED);
     private final HashChain chain;
     private JsonWriter text = new JsonWriter();
     private long term;
@@ -45,6 +46,13 @@ public final class EntryRecords {
         members = null;
         chain.reset(before);
         records.truncate(0);
+    }
+
+    /** Call when the records have been written. */
+    void shrink() {
+        if (records.bytes().length > KEPT_LIMIT_BYTES) {
+            records = new AppendBuffer(FileKind.CLUSTERED);
+        }
         if (text.array().length > KEPT_LIMIT_BYTES) {
             text = new JsonWriter();
         }

@@ -160,6 +160,7 @@ public final class MemberLogFile implements Closeable {
         encoding.write(encoder);
         StoredEntry entry = encoder.storedAt(file.length());
         file.write(encoder.records().bytes(), encoder.records().length());
+        encoder.shrink();
         add(entry);
     }
 

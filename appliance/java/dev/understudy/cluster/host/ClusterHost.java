@@ -65,6 +65,8 @@ final class ClusterHost implements LogListener, AutoCloseable {
     static final int TRANSFER_LIMIT_MS = 3_000;
     /** How much of the log may wait for the writer, with a large heap. */
     private static final int WAITING_LIMIT_BYTES = 16 << 20;
+    /** An entry takes about so many times its length while it is stored and applied. */
+    private static final int ENTRY_COPIES = 5;
     /** How long a load waits for a compaction to let go of the contents that it has dropped. */
     private static final int COMPACTION_LIMIT_SECONDS = 60;
     /** An entry longer than this is not applied on the thread that brings it. */
@@ -363,7 +365,8 @@ final class ClusterHost implements LogListener, AutoCloseable {
         int size = Math.min(text.length, waitingLimitBytes);
         waiting.acquireUninterruptibly(size);
         boolean isLong = text.length > LONG_ENTRY_BYTES || entry instanceof Entry.Conversion || entry instanceof Entry.Imported;
-        long chargedBytes = isLong ? text.length : 0;
+        // A leader has charged its own transactions already.
+        long chargedBytes = isLong && !availability.leads() ? (long) ENTRY_COPIES * text.length : 0;
         waitingEntries.add(Use.UNCOMMITTED, chargedBytes);
         writer.execution().executeInOrderHere(isLong, () -> {
             waiting.release(size);

@@ -1,5 +1,6 @@
 package dev.understudy.server.session;
 
+import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
@@ -398,12 +399,23 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     /** The session is over. */
     void close() {
-        if (pending.values().stream().mapToLong(place -> place.transaction().heldBytes()).sum() > ORPHANS_LIMIT_BYTES) {
+        boolean holdsMuch = pending.values().stream().mapToLong(place -> place.transaction().heldBytes()).sum() > ORPHANS_LIMIT_BYTES;
+        if (holdsMuch) {
             isGone = true;
         }
         pending.values().forEach(place -> cancel(place.transaction()));
+        if (holdsMuch) {
+            pending.values().forEach(place -> chargeUntilWithdrawn(place.transaction()));
+        }
         pending.clear();
         withdrawals.clear();
         order.clear();
+    }
+
+    /** The writer may be busy for long, on a follower with the leader's writes, while the client reconnects and sends the same again. */
+    private void chargeUntilWithdrawn(PendingTransaction transaction) {
+        Account orphan = connection.account().budget().open();
+        orphan.add(Use.UNCOMMITTED, transaction.heldBytes());
+        transaction.database().model().execution().executeBehind(transaction, orphan::close, session.loop());
     }
 }

@@ -33,7 +33,7 @@ public final class ClusterReader {
     }
 
     /** The current record of a file, in which a long transaction is left out. */
-    static RecordOutline outline(RecordFile file) {
+    public static RecordOutline outline(RecordFile file) {
         return file.outline(ClusterReader::seekTransaction);
     }
 

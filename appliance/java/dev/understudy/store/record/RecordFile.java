@@ -1,5 +1,6 @@
 package dev.understudy.store.record;
 
+import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
@@ -262,6 +263,17 @@ public final class RecordFile implements AutoCloseable {
             records.finishLarge(record);
         } catch (JsonException e) {
             text();
+            throw records.reject("valid JSON (" + e.getMessage() + ")");
+        } catch (IOException e) {
+            throw records.readError(e);
+        }
+    }
+
+    /** Shows the transaction that {@link #outline} left out of the current record to a visitor. Needs little memory. */
+    public void visit(FileSpan omitted, TransactionVisitor visitor) {
+        try (LargeRecord transaction = new LargeRecord(channel, omitted.offset(), omitted.lengthBytes(), LongWork.NONE)) {
+            TransactionScan.scan(transaction, visitor);
+        } catch (JsonException e) {
             throw records.reject("valid JSON (" + e.getMessage() + ")");
         } catch (IOException e) {
             throw records.readError(e);

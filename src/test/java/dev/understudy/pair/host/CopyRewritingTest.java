@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.base.memory.Reservation;
+import dev.understudy.data.engine.BulkLoad;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Transaction;
 import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.IntegerAtom;
+import dev.understudy.data.value.StringAtom;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.pair.protocol.PersistentFacts;
 import dev.understudy.serve.role.ClientService;
@@ -28,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,6 +144,65 @@ class CopyRewritingTest {
         side.copy.serve(new ClientService.Active(EPOCH));
         side.client.reply(side.insert(5)).expectResult();
         assertEquals(1001, side.last().index());
+    }
+
+    @Test
+    void aCopyThatDoesNotFitBesideTheContentsIsLoadedWithoutClients() {
+        Position at = new Position(side.last().lineage(), 1000, UuidAtom.of(1, 2));
+        installWithoutRoom(at, schema -> contents(schema, 3, 4));
+        side.expect("installed 1000");
+        assertEquals(List.of(3, 4), keysForANewClient());
+    }
+
+    @Test
+    void contentsThatWereDroppedForAnUnusableCopyAreServedAgain() {
+        Position before = side.last();
+        installWithoutRoom(new Position(before.lineage(), 1000, UuidAtom.of(1, 2)), schema -> {
+            throw new OvsdbException(ErrorTag.OVSDB_ERROR, "unusable");
+        });
+        Waiting.until("the failure is reported", () -> side.told.contains("failed ovsdb error: unusable"));
+        assertEquals(List.of(1, 2, 3), keysForANewClient());
+        assertEquals(before, side.last());
+        side.copy.serve(new ClientService.Active(EPOCH));
+        try (JsonRpcClient writer = side.server.connect()) {
+            writer.transact("['T',{'op':'insert','table':'a','row':{'k':4}}]");
+        }
+        assertEquals(before.index() + 1, side.last().index());
+    }
+
+    /** Loads rows while the budget has no room, and then, once clients are locked out, returns the contents. */
+    private void installWithoutRoom(Position at, Function<DatabaseSchema, Database> contents) {
+        side.copy.serve(new ClientService.Backup("copying"));
+        DatabaseSchema schema = side.server.served("T").schema();
+        CompletableFuture<Void> dropped = new CompletableFuture<>();
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        side.copy.install(at, predecessor -> {
+            BulkLoad load = new BulkLoad(new Database(schema, new RandomUuids()), predecessor);
+            MemoryBudget budget = side.server.server.observation().budget();
+            try (Reservation other = budget.reserve("other work")) {
+                for (int k = 0; !predecessor.isDropped(); k++) {
+                    other.tryGrow(budget.workRoomBytes());
+                    load.add(schema.table("a"), UuidAtom.of(8, k), new Datum[] {IntegerAtom.of(k), StringAtom.of("")});
+                }
+            }
+            dropped.complete(null);
+            checked.join();
+            return contents.apply(schema);
+        }, false);
+        Waiting.until("the contents are dropped", dropped::isDone);
+        try (JsonRpcClient late = side.server.connect()) {
+            assertTrue(side.client.closedWithin(TestServer.PATIENCE));
+            JsonNode error = late.call("transact", Json.of("['T',{'op':'select','table':'a','where':[]}]")).error();
+            assertTrue(error.get("details").asText().endsWith("is loading new contents"), error::toString);
+        } finally {
+            checked.complete(null);
+        }
+    }
+
+    private List<Integer> keysForANewClient() {
+        try (JsonRpcClient client = side.server.connect()) {
+            return client.transact("['T',{'op':'select','table':'a','where':[]}]").findValues("k").stream().map(JsonNode::asInt).sorted().toList();
+        }
     }
 
     private String reader() {

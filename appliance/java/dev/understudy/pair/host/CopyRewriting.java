@@ -65,6 +65,7 @@ final class CopyRewriting {
         if (host.isCompacting()) {
             host.later(() -> copy.onWriter(true, () -> whenNotCompacted(action)));
         } else {
+            running = true; // Again, since an earlier load may have ended meanwhile.
             guarded(action, () -> { });
         }
     }

@@ -550,7 +550,7 @@ public final class DatabaseHost implements AutoCloseable {
                         + "; this conversion was not applied");
             } else if (transactor.refusesWriters()) {
                 throw new OvsdbException(ErrorTag.NOT_ALLOWED, "conversion is not allowed for read-only database " + name);
-            } else if (isRewriting()) {
+            } else if (isRewriting() || !snapshots.hurry().isDone()) {
                 later(() -> model.execution().executeLong(() -> convert(expected, schema, clockMs.getAsLong() + CONVERSION_WAIT_LIMIT_MS, done)));
             } else if (!transactor.gate().isEmpty() || !settled().isDone() || model.service() instanceof ClientService.Draining) {
                 if (clockMs.getAsLong() >= deadlineMs) {

@@ -80,7 +80,7 @@ final class ServedCopy implements LocalCopy {
     /** Up to which index was told that records are written. */
     private long told;
     /** What was asked while other contents are being loaded; null at other times. */
-    private List<Runnable> postponed;
+    private volatile List<Runnable> postponed;
     /** Whether released records wait for a reader of a snapshot. */
     private boolean isDelayed;
 
@@ -510,7 +510,7 @@ final class ServedCopy implements LocalCopy {
 
     /** Whether the file is being cut or replaced, or is about to be. Any thread. */
     boolean isRewriting() {
-        return rewriting.isRunning();
+        return rewriting.isRunning() || postponed != null;
     }
 
     CopyEvents events() {

@@ -17,7 +17,7 @@
  * <li>What must be on disk before the next effect is there before; nobody else waits for that: neither an I/O loop nor a writer.
  * <li>Records travel as they are in the file, byte for byte, and whoever gets them finds their positions anew by hashing. If the hash of the last
  * is not what the sender says, nothing is taken over, now or later, until a person has looked: the copy is broken.
- * <li>A copy of a whole database is built beside, and thrown away whole unless it came whole.
+ * <li>A copy of a whole database waits on disk, and is thrown away whole unless it came whole.
  * <li>A name proves nothing. Only a peer that {@link dev.understudy.pair.peering.PeerTrust} has authenticated may name a later epoch, hand over or be a source.
  * Any other may at most follow.
  * <li>What waits for a slow server is bounded: records by how many may be unacknowledged, parts of a copy likewise.

@@ -23,11 +23,6 @@ public final class PartwiseStaging {
     private long footprintBytes;
 
     /** @param uuids where versions of rows come from, now and for later transactions of the database */
-    public PartwiseStaging(DatabaseSchema schema, UuidSource uuids) {
-        this(schema, uuids, Predecessor.NONE);
-    }
-
-    /** The same for contents that will replace others. */
     public PartwiseStaging(DatabaseSchema schema, UuidSource uuids, Predecessor predecessor) {
         this.database = new Database(schema, uuids);
         this.uuids = uuids;

@@ -5,7 +5,6 @@ import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonWriter;
 import java.security.DigestException;
 import java.security.MessageDigest;
-import java.util.function.Consumer;
 
 /** Records that are about to be written, encoded one behind the other. Used by the writer only. */
 public final class AppendBuffer {
@@ -72,21 +71,6 @@ public final class AppendBuffer {
         int start = begin();
         ForkText.write(text, fork);
         return end(start, isFirst);
-    }
-
-    /**
-     * Adds a record for people.
-     *
-     * @param position what it states, or null
-     * @param rows writes members that say what it inserts
-     */
-    public void add(Position position, String comment, long dateMs, Consumer<JsonWriter> rows) {
-        int start = begin();
-        text.beginObject();
-        RecordWriter.writeMembers(text, dateMs, position, comment, false);
-        rows.accept(text);
-        text.endObject();
-        end(start);
     }
 
     private int begin() {

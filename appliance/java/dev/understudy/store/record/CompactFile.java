@@ -143,11 +143,6 @@ public record CompactFile(String schemaLine, String rowsLine, long schemaOffset,
     }
 
     /** Reads the rows. Their hash is not checked. */
-    public Contents load(FileChannel channel, DatabaseSchema schema, UuidSource uuids) throws IOException {
-        return load(channel, schema, uuids, Predecessor.NONE);
-    }
-
-    /** Reads the rows, which will replace others. */
     public Contents load(FileChannel channel, DatabaseSchema schema, UuidSource uuids, Predecessor predecessor) throws IOException {
         long rowsBytes = textBytes(rowsLine);
         if (rowsBytes >= RecordReader.LARGE_BYTES) {

@@ -47,7 +47,8 @@ class FullHeapCopyTest {
 
     @Test
     void anEmptyBackupTakesACopyAndAnotherBesideIt() throws Exception {
-        try (ServerProcess active = start("a", filled("a", SCHEMA, 1)); ServerProcess backup = startEmptyBackup(active)) {
+        Path empty = DatabaseFile.create(ServerKind.PEER, directory, "b", SCHEMA);
+        try (ServerProcess active = start("a", filled("a", SCHEMA, 1)); ServerProcess backup = start("b", empty, "--sync-from=" + active.remote())) {
             awaitRound(backup, 1);
             awaitFollowing(backup);
             control(backup, "understudy/rejoin", "--replace");
@@ -60,8 +61,8 @@ class FullHeapCopyTest {
     @Test
     void aServerThatHasOverwrittenEverythingAloneRollsBack() throws Exception {
         Path file = filled("a", SCHEMA, 1);
-        try (ServerProcess first = start("a", file, "--commit-policy=async"); ServerProcess second = startEmptyBackup(first)) {
-            awaitRound(second, 1);
+        Path copy = Files.copy(file, directory.resolve("b.db"));
+        try (ServerProcess first = start("a", file, "--commit-policy=async"); ServerProcess second = start("b", copy, "--sync-from=" + first.remote())) {
             awaitFollowing(second);
             second.stop();
             rewrite(first, 2);
@@ -87,10 +88,6 @@ class FullHeapCopyTest {
     private ServerProcess start(String name, Path file, String... options) {
         return ServerProcess.plan(ServerKind.underTest(), directory).name(name).database(file).option("--server-name=" + name).options(List.of(options))
                 .jvmOptions(HEAP).start();
-    }
-
-    private ServerProcess startEmptyBackup(ServerProcess source) {
-        return start("b", DatabaseFile.create(ServerKind.PEER, directory, "b", SCHEMA), "--sync-from=" + source.remote());
     }
 
     private static void awaitFollowing(ServerProcess backup) {

@@ -16,20 +16,22 @@ import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
-import dev.understudy.store.record.AppendBuffer;
 import dev.understudy.store.record.EphemeralColumns;
 import dev.understudy.store.record.HashChain;
 import dev.understudy.store.record.Pace;
 import dev.understudy.store.record.Position;
+import dev.understudy.store.record.SnapshotWriter;
 import dev.understudy.support.Program;
 import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -151,10 +153,10 @@ class FileStorageTest {
     private void compact(long index, Runnable meanwhile) throws IOException {
         log.updateCommitIndex(index, term, false);
         assertTrue(storage.snapshots().write(TermIndex.valueOf(expected.get(index)), Pace.full(), target -> {
-            AppendBuffer records = new AppendBuffer();
-            records.add(SCHEMA.getBytes(StandardCharsets.UTF_8));
-            records.add(positions.get(index), "x".repeat((int) (rows % 1_000)), 0, writer -> { });
-            Files.write(target, Arrays.copyOf(records.bytes(), records.length()));
+            try (FileChannel out = FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                new SnapshotWriter(out).write(SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8)), (text, afterRow) -> { }, positions.get(index),
+                        "x".repeat((int) (rows % 1_000)), 0, 1);
+            }
             meanwhile.run();
         }));
         snapshot = index;

@@ -5,6 +5,7 @@ import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
+import dev.understudy.data.value.UuidAtom;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
@@ -76,23 +77,16 @@ public final class Predecessor {
         return shared;
     }
 
-    /** Charges a transaction that was applied to the new contents after their load. */
-    public void charge(Changes changes) {
-        if (this == NONE) {
-            return;
+    /**
+     * Charges a row that a transaction has just written to the new contents.
+     *
+     * @param before its earlier version there, or null. That may be shared, and then stays in memory
+     */
+    public void charge(Database database, TableSchema table, UuidAtom uuid, Row before) {
+        if (this != NONE) {
+            Row after = database.row(table, uuid);
+            charge(before == null ? footprint.measure(table, after) : difference(before, after).addedBytes());
         }
-        long bytes = 0;
-        for (TableChanges table : changes.tables()) {
-            for (RowChange row : table.rows()) {
-                if (row.isInsert()) {
-                    bytes += Footprint.slotBytes(table.table()) + footprint.measure(row.after());
-                } else if (row.isModify()) {
-                    // The earlier version may be shared, and then stays in memory.
-                    bytes += difference(row.before(), row.after()).addedBytes();
-                }
-            }
-        }
-        charge(bytes);
     }
 
     private static DatumVersions.Difference difference(Row before, Row after) {

@@ -156,7 +156,7 @@ public record CompactFile(String schemaLine, String rowsLine, long schemaOffset,
             }
         }
         Database database = new Database(schema, uuids);
-        TransactionReader reader = new TransactionReader(database);
+        TransactionReader reader = new TransactionReader(database, predecessor);
         reader.apply(new JsonReader(LogFile.read(channel, rowsOffset(), Math.toIntExact(rowsBytes))));
         return contents(database, reader.ephemeral());
     }

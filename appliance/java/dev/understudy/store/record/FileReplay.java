@@ -124,7 +124,7 @@ public final class FileReplay {
         if (records.isLarge()) {
             readLarge();
         } else {
-            apply(new TransactionReader(database), true);
+            apply(new TransactionReader(database, predecessor), true);
             if (memoryEnd < 1 && index.first().index() == 0) {
                 // It was no snapshot after all.
                 database = new Database(schema, uuids);
@@ -134,7 +134,7 @@ public final class FileReplay {
             }
         }
         baseBytes = records.end();
-        TransactionReader transactions = new TransactionReader(database);
+        TransactionReader transactions = new TransactionReader(database, predecessor);
         while (records.next() != null) {
             if (chain.position().index() >= memoryEnd) {
                 pass();
@@ -156,7 +156,7 @@ public final class FileReplay {
                 }
             });
             records.finishLarge(first);
-            predecessor.charge(transactions.apply(second, differences[0]));
+            transactions.apply(second, differences[0]);
         } catch (IOException e) {
             records.reject();
             throw records.readError(e);
@@ -212,7 +212,7 @@ public final class FileReplay {
             follow(stated, null, true, Changes.NONE, Provenance.NONE);
         } else {
             database = new Database(schema, uuids);
-            apply(new TransactionReader(database), true);
+            apply(new TransactionReader(database, predecessor), true);
         }
     }
 
@@ -228,7 +228,6 @@ public final class FileReplay {
             records.reject();
             throw e;
         }
-        predecessor.charge(changes);
         note(transactions.ephemeral());
         follow(transactions.position(), transactions.fork(), first, changes, transactions.provenance());
     }

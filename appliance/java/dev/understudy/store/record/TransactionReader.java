@@ -2,6 +2,7 @@ package dev.understudy.store.record;
 
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.Transaction;
@@ -17,6 +18,7 @@ import java.io.IOException;
 /** Applies the records of transactions to a database. Used by the database's writer. */
 public final class TransactionReader {
     private final Database database;
+    private final Predecessor predecessor;
     private final RowReader rows;
     private JsonReader reader;
     private int start;
@@ -29,6 +31,12 @@ public final class TransactionReader {
 
     /** Applies records to a database. */
     public TransactionReader(Database database) {
+        this(database, Predecessor.NONE);
+    }
+
+    /** The same for contents that will replace others. */
+    TransactionReader(Database database, Predecessor predecessor) {
+        this.predecessor = predecessor;
         this.database = database;
         this.rows = new RowReader(database.schema(), database.interner());
     }
@@ -211,10 +219,12 @@ public final class TransactionReader {
                 throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "transaction deletes row " + uuid + " that does not exist");
             }
             transaction.delete(table, uuid);
+            return;
         } else if (row == null) {
             transaction.insert(table, uuid, rows.readNew(table));
         } else {
             transaction.modify(table, uuid, rows.readChanged(table, row.copyColumns(), differences));
         }
+        predecessor.charge(database, table, uuid, row);
     }
 }

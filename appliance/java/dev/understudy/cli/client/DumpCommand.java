@@ -76,7 +76,9 @@ final class DumpCommand {
     private PrintableTable table(List<Datum[]> rows, TableSchema schema, List<ColumnSchema> columns) {
         rows.sort(new RowOrder(columns)::compare);
         PrintableTable table = new PrintableTable(options, schema.name() + " table", columns.stream().map(ColumnSchema::name).toArray(String[]::new));
-        for (Datum[] row : rows) {
+        for (int next = 0; next < rows.size(); next++) {
+            // The row's values are freed as its text is added.
+            Datum[] row = rows.set(next, null);
             if (row.length == 0) {
                 table.bareRow();
             }

@@ -4,6 +4,7 @@ import dev.understudy.cli.FatalException;
 import dev.understudy.cli.JsonArguments;
 import dev.understudy.data.engine.Condition;
 import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonStream;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
@@ -106,10 +107,16 @@ final class MonitorCommands {
         }
         try {
             long request = server.rpc().send(method, params.endArray());
+            InitialRows initial = new InitialRows(printer);
             while (!daemon.isEnding()) {
                 gate.await();
-                JsonRpcMessage message = server.rpc().receive();
+                JsonRpcMessage message = initial == null ? server.rpc().receive() : server.rpc().receive(initial::read);
                 gate.await();
+                if (initial != null && message.kind() == JsonRpcMessage.Kind.REPLY && RpcConnection.answers(message, request)) {
+                    initial.print(out);
+                    initial = null;
+                    daemon.ready();
+                }
                 print(server, message, request, printer);
             }
         } catch (IOException e) {
@@ -121,12 +128,7 @@ final class MonitorCommands {
 
     private void print(ServerRequests server, JsonRpcMessage message, long request, UpdatePrinter printer) throws IOException {
         switch (message.kind()) {
-            case REPLY -> {
-                if (RpcConnection.answers(message, request)) {
-                    printInitial(message.result(), printer);
-                    daemon.ready();
-                }
-            }
+            case REPLY -> { }
             case ERROR -> {
                 if (RpcConnection.answers(message, request)) {
                     throw ServerRequests.refused(message);
@@ -142,19 +144,6 @@ final class MonitorCommands {
         }
     }
 
-    /** The answer: an object of updates, or an array of whether the id was found, the last id, and the updates. */
-    private void printInitial(JsonReader result, UpdatePrinter printer) {
-        if (result.peek() == JsonToken.ARRAY) {
-            result.beginArray();
-            result.nextElement();
-            boolean found = result.readBoolean();
-            result.nextElement();
-            out.text("found: " + found + ", last_id: ").text(result.readString()).line();
-            result.nextElement();
-        }
-        printer.print(result, true);
-    }
-
     private void printNotification(ServerRequests server, JsonRpcMessage message, UpdatePrinter printer) {
         JsonReader params = message.params();
         params.beginArray();
@@ -165,14 +154,14 @@ final class MonitorCommands {
         switch (message.method()) {
             case "update", "update2" -> {
                 params.nextElement();
-                printer.print(params, false);
+                printer.print(printer.read(JsonStream.of(params.text(), params.position()), false));
             }
             case "update3" -> {
                 params.nextElement();
                 // No end of line: a table begins with an empty line, in the layouts that have one.
                 out.text("\nlast_id: ").text(params.readString());
                 params.nextElement();
-                printer.print(params, false);
+                printer.print(printer.read(JsonStream.of(params.text(), params.position()), false));
             }
             case "monitor_canceled" -> throw new FatalException(server.name() + ": " + server.database() + " database was removed");
             default -> { }
@@ -199,6 +188,40 @@ final class MonitorCommands {
             throw new CommandException(e.getMessage());
         } catch (IOException e) {
             throw new CommandException(SystemError.text(e));
+        }
+    }
+
+    /** The reply to the monitor request, which may be as long as the database. It is turned into tables while it arrives. */
+    private static final class InitialRows {
+        private final UpdatePrinter printer;
+        private String heading = "";
+        private List<PrintableTable> tables;
+
+        InitialRows(UpdatePrinter printer) {
+            this.printer = printer;
+        }
+
+        /** Reads an object of updates, or an array of whether the id was found, the last id, and the updates. */
+        void read(JsonStream result) {
+            if (result.peek() != JsonToken.ARRAY) {
+                tables = printer.read(result, true);
+                return;
+            }
+            result.beginArray();
+            result.nextElement();
+            boolean found = result.value().readBoolean();
+            result.nextElement();
+            heading = "found: " + found + ", last_id: " + result.value().readString() + "\n";
+            result.nextElement();
+            tables = printer.read(result, true);
+            while (result.nextElement()) {
+                result.value();
+            }
+        }
+
+        void print(StandardOutput out) {
+            out.text(heading);
+            printer.print(tables);
         }
     }
 

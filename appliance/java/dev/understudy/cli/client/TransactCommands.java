@@ -3,7 +3,7 @@ package dev.understudy.cli.client;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.JsonArguments;
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonText;
+import dev.understudy.data.json.JsonStream;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
 import java.util.ArrayList;
@@ -28,35 +28,38 @@ final class TransactCommands {
     void transact(List<String> arguments) {
         JsonWriter params = new JsonWriter().beginArray();
         String database = readTransaction(arguments.getLast(), params);
-        print(JsonText.canonical(run(arguments, database, params.endArray())));
+        run(arguments, database, params.endArray(), false);
     }
 
     /** Runs a transaction that is aborted at its end, and hides that it was. */
     void query(List<String> arguments) {
         JsonWriter params = new JsonWriter().beginArray();
         String database = readTransaction(arguments.getLast(), params);
-        JsonReader result = run(arguments, database, params.raw(ABORT).endArray());
-        if (result.peek() != JsonToken.ARRAY) {
-            print(JsonText.canonical(result));
-            return;
-        }
-        List<byte[]> results = new ArrayList<>();
-        result.beginArray();
-        while (result.nextElement()) {
-            results.add(JsonText.canonical(result));
-        }
-        if (!results.isEmpty() && isAborted(new JsonReader(results.getLast()))) {
-            results.removeLast();
-        }
-        JsonWriter shown = new JsonWriter().beginArray();
-        results.forEach(shown::raw);
-        print(shown.endArray().toByteArray());
+        run(arguments, database, params.raw(ABORT).endArray(), true);
     }
 
-    private JsonReader run(List<String> arguments, String database, JsonWriter params) {
+    private void run(List<String> arguments, String database, JsonWriter params, boolean hidesAbort) {
         ServerRequests server = servers.open(ClientCommand.Needs.DATABASE, 1, arguments, database);
         daemon.leave();
-        return server.ask("transact", params);
+        CanonicalText[] shown = new CanonicalText[1];
+        server.ask("transact", params, result -> shown[0] = read(result, hidesAbort));
+        shown[0].print(out, options.pretty());
+        out.line();
+    }
+
+    private static CanonicalText read(JsonStream result, boolean hidesAbort) {
+        if (result.peek() != JsonToken.ARRAY) {
+            return CanonicalText.read(result);
+        }
+        List<CanonicalText> results = new ArrayList<>();
+        result.beginArray();
+        while (result.nextElement()) {
+            results.add(CanonicalText.read(result));
+        }
+        if (hidesAbort && !results.isEmpty() && results.getLast().isAborted()) {
+            results.removeLast();
+        }
+        return CanonicalText.array(results);
     }
 
     /** Writes the elements of a transaction's array; returns the first, which names the database. */
@@ -82,23 +85,5 @@ final class TransactCommands {
             throw new FatalException("not a valid OVSDB query");
         }
         return database;
-    }
-
-    private static boolean isAborted(JsonReader result) {
-        if (result.peek() != JsonToken.OBJECT) {
-            return false;
-        }
-        result.beginObject();
-        while (result.nextMember()) {
-            if (result.name().equals("error") && result.peek() == JsonToken.STRING) {
-                return result.readString().equals("aborted");
-            }
-            result.skipValue();
-        }
-        return false;
-    }
-
-    private void print(byte[] json) {
-        out.bytes(options.pretty() ? JsonText.pretty(new JsonReader(json)) : json).line();
     }
 }

@@ -15,6 +15,7 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.json.PartwiseText;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.store.record.HistoryLimits;
 import dev.understudy.store.storage.DatabaseFile;
@@ -24,6 +25,10 @@ import java.util.List;
 
 /** The commands that execute a transaction on a standalone file: query, and transact, which keeps what it changes. */
 final class TransactionCommands {
+    private static final int PRINTED_BYTES = 64 << 10;
+    /** The array of results, the object of a select, and its array. */
+    private static final int LEVELS_ABOVE_ROWS = 3;
+
     private final ToolEnvironment surroundings;
     private String role;
 
@@ -51,9 +56,10 @@ final class TransactionCommands {
             byte[] transaction = JsonArguments.json(arguments.getLast()).text();
             JsonWriter results = new JsonWriter();
             execute(file, path, transaction, options.access() instanceof FileOptions.ReadWrite, results);
-            JsonWriter sorted = new JsonWriter(results.length() + 1);
-            JsonText.writeSorted(new JsonReader(results.array(), 0, results.length()), sorted);
-            surroundings.out().write(sorted.put('\n').array(), 0, sorted.length());
+            PartwiseText sorted = new PartwiseText(PRINTED_BYTES, (text, from, to) -> surroundings.out().write(text, from, to - from));
+            JsonText.writeSorted(new JsonReader(results.array(), 0, results.length()), sorted, LEVELS_ABOVE_ROWS);
+            sorted.writer().put('\n');
+            sorted.part();
             return 0;
         }
     }

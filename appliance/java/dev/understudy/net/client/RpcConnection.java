@@ -97,21 +97,26 @@ public final class RpcConnection implements Closeable {
      * @return the answer, whose result is an empty object now
      */
     public JsonRpcMessage call(String method, JsonWriter params, Consumer<JsonStream> result) throws IOException {
-        if (LOG.isDebugEnabled()) {
-            // The log shows messages whole.
-            JsonRpcMessage answer = call(method, params);
-            if (answer.kind() == JsonRpcMessage.Kind.REPLY) {
-                result.accept(JsonStream.of(answer.text(), answer.result().position()));
-            }
-            return answer;
-        }
         long id = send(method, params);
         while (true) {
-            JsonRpcMessage message = parsed(() -> JsonRpcMessage.parse(nextText(result)));
+            JsonRpcMessage message = receive(result);
             if (answers(message, id)) {
                 return message;
             }
         }
+    }
+
+    /** As {@link #receive()}, but if the message is a reply, {@code result} reads its result while it arrives. */
+    public JsonRpcMessage receive(Consumer<JsonStream> result) throws IOException {
+        if (!LOG.isDebugEnabled()) {
+            return parsed(() -> JsonRpcMessage.parse(nextText(result)));
+        }
+        // The log shows messages whole.
+        JsonRpcMessage message = receive();
+        if (message.kind() == JsonRpcMessage.Kind.REPLY) {
+            result.accept(JsonStream.of(message.text(), message.result().position()));
+        }
+        return message;
     }
 
     /** The text of the next message without its result, if it has one, which is given away. */

@@ -37,6 +37,26 @@ class JsonTest {
     }
 
     @Test
+    void membersAreSortedAsStringsAtEveryLevel() {
+        assertEquals("{\"\":0,\"a\":{\"x\":[{\"b\":2,\"c\":1}],\"xy\":3},\"b\":4}",
+                canonical("{\"\\u0062\":4,\"a\":{\"xy\":3,\"x\":[{\"c\":1,\"b\":2}]},\"\":0}"));
+        assertEquals("{\"z\":3,\"😀\":2,\"ﬁ\":1}", canonical("{\"z\":3,\"ﬁ\":1,\"😀\":2}"));
+    }
+
+    @Test
+    void aLongCanonicalTextLeavesInShortParts() {
+        String text = "[{\"rows\":[" + "{\"b\":1,\"a\":[2.0]},".repeat(1000) + "{}],\"count\":1},null]";
+        StringBuilder written = new StringBuilder();
+        PartwiseText parts = new PartwiseText(100, (part, from, to) -> {
+            assertTrue(to - from < 200, "a part has " + (to - from) + " bytes");
+            written.append(new String(part, from, to - from, StandardCharsets.UTF_8));
+        });
+        JsonText.writeSorted(new JsonReader(bytes(text)), parts, 3);
+        parts.part();
+        assertEquals(canonical(text), written.toString());
+    }
+
+    @Test
     void anExponentOfAnyLengthIsRead() {
         assertEquals("[0,0,0,10]", canonical("[1e-99999999999,0e99999999999999999999,0.0E-2147483648,1e+0000000000000000000001]"));
     }

@@ -191,7 +191,11 @@ witness="$tool -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:+ExitOnOutOfMemor
 # A server's heap starts small, and freed native memory goes back to the system. A server without memory ends at once, so that its supervisor can act.
 server="$common -Xms64m -XX:TrimNativeHeapInterval=5000 -XX:+ExitOnOutOfMemoryError"
 # With full inlining, the compiler takes a processor from the clients that arrive after a start or a failover.
-server="$server -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
+less_inlining="-XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500"
+server="$server $less_inlining"
+
+# Reading a whole database file takes long enough for the second compiler, which alone uses the CPU's instructions for SHA-1.
+file_reader="$tool -XX:TieredStopAtLevel=4 $less_inlining"
 
 # The heap's share of the memory. OVN's two servers usually share a host or a container, and both must fit, with what a JVM needs beside its heap.
 shared_heap_percent=35
@@ -272,11 +276,19 @@ launch() {
             start client dev.understudy.cli.client.ClientMain "$tool" "$@"
             ;;
         understudy)
-            # These read a whole database, which is long enough for the second compiler.
-            case $1 in restore | verify) tool="$tool -XX:TieredStopAtLevel=4" ;; esac
+            case $1 in restore | verify) tool=$file_reader ;; esac
             start tool dev.understudy.cli.understudy.UnderstudyMain "$tool" "$@"
             ;;
-        tool) start tool dev.understudy.cli.tool.ToolMain "$tool" "$@" ;;
+        tool)
+            for argument in "$@"; do
+                case $argument in
+                    show-log | compact | convert | create-cluster | check-cluster | recover-cluster | cluster-to-standalone) tool=$file_reader ;;
+                    # A member's first record has these, and also its snapshot.
+                    db-name | db-cid | db-sid | db-local-address | db-raft-header) tool=$file_reader ;;
+                esac
+            done
+            start tool dev.understudy.cli.tool.ToolMain "$tool" "$@"
+            ;;
         appctl)
             case " $*" in *' vlog/reopen') reopen_log_without_java "$@" ;; esac
             start tool dev.understudy.cli.appctl.AppctlMain "$tool -Xrs" "$@"

@@ -129,7 +129,7 @@ public final class WidthBench {
     }
 
     private static Map<String, Long> serverNanos(Subject subject, WidthSite site) throws IOException {
-        return subject == Subject.COMMAND ? Map.of() : site.server().figures().threadNanos();
+        return subject.countsServer() ? site.server().figures().threadNanos() : Map.of();
     }
 
     private void print(List<WidthRow> rows) {

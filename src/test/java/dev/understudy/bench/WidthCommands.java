@@ -12,6 +12,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -21,6 +22,8 @@ final class WidthCommands {
     private static final String READ_ONE = "['" + Northbound.NAME + "'," + WidthRequests.select(PORT, "['name','==','port-7']", null) + "]";
     private static final String READ_ALL = "['" + Northbound.NAME + "'," + WidthRequests.select(PORT, "", null) + "]";
     private static final String WRITE = "['" + Northbound.NAME + "'," + WidthRequests.updatePorts(1, "'up':false") + "]";
+    /** A record without which check-cluster refuses a new member's file. */
+    private static final String FIRST_TERM = "OVSDB CLUSTER 11 db343f7def6f60db6b1f08de5739a4c39e9b8bc7\n{\"term\":2}\n";
     /** The exit status of a question whose answer is no. */
     private static final int NO = 2;
 
@@ -100,8 +103,11 @@ final class WidthCommands {
                 "schema-name SCHEMA", "schema-version SCHEMA", "schema-cksum SCHEMA", "compare-versions 1.0.0 < 2.0.0",
                 "create-cluster NEW FILE unix:raft", "join-cluster NEW " + Northbound.NAME + " unix:raft unix:other", "cluster-to-standalone NEW MEMBER",
                 "check-cluster MEMBER", "show-log-member: show-log MEMBER", "db-name-member: db-name MEMBER", "db-cid MEMBER", "db-sid MEMBER",
-                "db-local-address MEMBER", "db-raft-header MEMBER")) {
+                "db-local-address MEMBER")) {
             add("ovsdb-tool", Subject.COMMAND, command, _ -> Integer.MAX_VALUE);
+        }
+        for (String command : List.of("db-raft-header MEMBER", "recover-cluster MEMBER_COPY", "change-cluster-address MEMBER_COPY unix:raft unix:other")) {
+            add("ovsdb-tool", Subject.OWN_COMMAND, command, _ -> Integer.MAX_VALUE);
         }
     }
 
@@ -127,12 +133,12 @@ final class WidthCommands {
             builder.command().add((word.substring(0, value) + expand(site, word.substring(value))).replace('\'', '"'));
         }
         builder.redirectInput(site.seed(true).toFile());
+        Path original = arguments.contains("MEMBER_COPY") ? member(site) : arguments.contains("COPY") ? site.seed(true) : null;
         return () -> {
-            if (Files.exists(site.file("new"))) {
-                Tree.delete(site.file("new"));
-            }
-            if (arguments.contains("COPY")) {
-                Files.copy(site.seed(true), site.file("new"));
+            Tree.delete(site.file("new"));
+            Files.deleteIfExists(site.file("new.lost"));
+            if (original != null) {
+                Files.copy(original, site.file("new"));
             }
             Process process = builder.start();
             boolean stopped = awaitLines(process.getInputStream(), lines);
@@ -151,7 +157,7 @@ final class WidthCommands {
             case "SERVER" -> "unix:" + site.server().socket();
             case "SCHEMA" -> site.data().schema().toString();
             case "FILE", "LOG" -> site.seed(word.equals("FILE")).toString();
-            case "NEW", "COPY" -> site.file("new").toString();
+            case "NEW", "COPY", "MEMBER_COPY" -> site.file("new").toString();
             case "MEMBER" -> member(site).toString();
             case "CHANGE" -> site.archivedChange();
             case "BEFORE" -> site.archivedChange() + "^";
@@ -167,6 +173,7 @@ final class WidthCommands {
         Path file = site.file("member");
         if (!Files.exists(file)) {
             command(site, "ovsdb-tool", "create-cluster " + file + " FILE unix:raft", Integer.MAX_VALUE).run();
+            Files.writeString(file, FIRST_TERM, StandardOpenOption.APPEND);
         }
         return file;
     }

@@ -6,14 +6,18 @@ import java.io.IOException;
 record WidthRow(String name, Subject subject, Setup setup) {
     /** Whose CPU time counts. Open vSwitch lacks the features whose subject begins with OWN. */
     enum Subject {
-        SERVER, OWN_SERVER, COMMAND, OWN_COMMAND_AND_SERVER;
+        SERVER, OWN_SERVER, COMMAND, OWN_COMMAND, OWN_COMMAND_AND_SERVER;
 
         boolean isCompared() {
             return this == SERVER || this == COMMAND;
         }
 
         boolean isCommand() {
-            return this == COMMAND || this == OWN_COMMAND_AND_SERVER;
+            return this != SERVER && this != OWN_SERVER;
+        }
+
+        boolean countsServer() {
+            return this != COMMAND && this != OWN_COMMAND;
         }
     }
 

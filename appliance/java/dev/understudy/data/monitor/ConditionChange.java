@@ -93,7 +93,7 @@ public final class ConditionChange {
             filters.set(spec.position(table), readFilter(table, filters.get(spec.position(table))));
         });
         return switch (key.format()) {
-            case DIFFERENCES -> filters;
+            case DIFFERENCES, EXACT_DIFFERENCES -> filters;
             case OLD_AND_NEW -> key.filters();
         };
     }

@@ -21,6 +21,12 @@ public record MonitorRequest(MonitorMethod method, byte[] id, SharedViewKey key,
         return new MonitorRequest(method, id, key, lastId, tellsIds && !(lastId.equals(UuidAtom.ZERO) && isUnnamed(id)));
     }
 
+    /** The same for a relay, which gets {@link UpdateFormat#EXACT_DIFFERENCES}. */
+    public MonitorRequest ofRelay() {
+        return key.format() != UpdateFormat.DIFFERENCES ? this
+                : new MonitorRequest(method, id, new SharedViewKey(key.spec(), key.filters(), UpdateFormat.EXACT_DIFFERENCES), lastId, tellsIds);
+    }
+
     /** Whether a monitor's id is null, as that of ovsdb-client is. */
     static boolean isUnnamed(byte[] id) {
         return Arrays.equals(id, NO_NAME);

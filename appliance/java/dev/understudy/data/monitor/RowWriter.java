@@ -56,7 +56,7 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
                 writer.name(NEW);
                 writeColumns(writer, row, select);
             }
-            case DIFFERENCES -> {
+            case DIFFERENCES, EXACT_DIFFERENCES -> {
                 writer.name(name).put('{');
                 for (ColumnSchema column : watched.columns(select)) {
                     Datum datum = row.get(column);
@@ -87,14 +87,14 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
                 writeColumns(writer, row, MonitorSelect.DELETE);
                 writer.endObject();
             }
-            case DIFFERENCES -> writer.raw(DELETE);
+            case DIFFERENCES, EXACT_DIFFERENCES -> writer.raw(DELETE);
         }
     }
 
     private void writeModify(JsonWriter writer, Row before, Row after) {
         int start = writer.length();
         writer.uuidName(after.uuid().high(), after.uuid().low()).put('{');
-        writer.name(format == UpdateFormat.DIFFERENCES ? MODIFY : OLD).put('{');
+        writer.name(format != UpdateFormat.OLD_AND_NEW ? MODIFY : OLD).put('{');
         boolean changed = false;
         for (ColumnSchema column : watched.columns(MonitorSelect.MODIFY)) {
             if (Commit.differ(column, before, after)) {
@@ -115,7 +115,7 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
 
     /** Writes how a column differs, unless it became what it was: then it is another object with the same value. */
     private boolean writeDifference(JsonWriter writer, ColumnSchema column, Datum before, Datum after) {
-        if (format == UpdateFormat.DIFFERENCES && column.type().isComposite()) {
+        if (format != UpdateFormat.OLD_AND_NEW && column.type().isComposite()) {
             Datum difference = column.type().difference(before, after);
             if (difference.isEmpty()) {
                 return false;
@@ -126,12 +126,16 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
         if (before.equals(after)) {
             return false;
         }
-        write(writer, column, format == UpdateFormat.DIFFERENCES ? after : before);
+        write(writer, column, format != UpdateFormat.OLD_AND_NEW ? after : before);
         return true;
     }
 
-    private static void write(JsonWriter writer, ColumnSchema column, Datum datum) {
+    private void write(JsonWriter writer, ColumnSchema column, Datum datum) {
         writer.name(column.encodedName());
-        DatumWriter.write(writer, datum);
+        if (format == UpdateFormat.EXACT_DIFFERENCES) {
+            DatumWriter.writeExact(writer, datum);
+        } else {
+            DatumWriter.write(writer, datum);
+        }
     }
 }

@@ -16,13 +16,18 @@ public final class DatabaseSchema {
     private final byte[] text;
 
     DatabaseSchema(String name, String version, String cksum, List<TableSchema> tables) {
+        this(name, version, cksum, tables, null);
+    }
+
+    /** @param text null for that of these tables */
+    private DatabaseSchema(String name, String version, String cksum, List<TableSchema> tables, byte[] text) {
         this.name = name;
         this.version = version;
         this.cksum = cksum;
         this.tables = List.copyOf(tables);
         tables.forEach(table -> byName.put(table.name(), table));
         this.tablesByName = new NameTable<>(byName);
-        this.text = SchemaWriter.write(this);
+        this.text = text != null ? text : SchemaWriter.write(this);
     }
 
     public String name() {
@@ -56,6 +61,11 @@ public final class DatabaseSchema {
     /** The same schema with no column ephemeral, as clusters need it. */
     public DatabaseSchema withoutEphemeralColumns() {
         return new DatabaseSchema(name, version, cksum, tables.stream().map(TableSchema::withoutEphemeralColumns).toList());
+    }
+
+    /** The same schema, with the same text, in which no index that has a real is enforced. For a copy of rows whose reals may have been rounded. */
+    public DatabaseSchema withoutRealIndexes() {
+        return new DatabaseSchema(name, version, cksum, tables.stream().map(TableSchema::withoutRealIndexes).toList(), text);
     }
 
     /** The schema as compact JSON text with sorted members; must not be changed. */

@@ -24,6 +24,19 @@ public final class DatumWriter {
         write(writer, datum, DatumWriter::writeAtom);
     }
 
+    /** The same, but reals get as many digits as it takes to read them back unchanged. */
+    public static void writeExact(JsonWriter writer, Datum datum) {
+        write(writer, datum, DatumWriter::writeExactAtom);
+    }
+
+    private static void writeExactAtom(JsonWriter writer, Atom atom) {
+        if (atom instanceof RealAtom real && Double.parseDouble(JsonWriter.formatReal(real.value())) != real.value()) {
+            writer.raw(Double.toString(real.value()).getBytes(StandardCharsets.US_ASCII));
+        } else {
+            writeAtom(writer, atom);
+        }
+    }
+
     /** Writes a value whose atoms another writer writes. */
     public static void write(JsonWriter writer, Datum datum, AtomWriter atoms) {
         switch (datum) {

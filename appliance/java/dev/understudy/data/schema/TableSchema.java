@@ -2,6 +2,7 @@ package dev.understudy.data.schema;
 
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.json.NameTable;
+import dev.understudy.data.value.AtomType;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -57,6 +58,15 @@ public final class TableSchema {
                 .map(set -> set.stream().map(column -> persistent.get(column.index())).toList())
                 .toList();
         return new TableSchema(name, index, referenceRank, persistent, mutable, maxRows, root, sameIndexes);
+    }
+
+    TableSchema withoutRealIndexes() {
+        return new TableSchema(name, index, referenceRank, columns, mutable, maxRows, root,
+                indexes.stream().filter(set -> set.stream().map(ColumnSchema::type).noneMatch(TableSchema::hasReals)).toList());
+    }
+
+    private static boolean hasReals(ColumnType type) {
+        return type.key().type() == AtomType.REAL || type.isMap() && type.value().type() == AtomType.REAL;
     }
 
     public String name() {

@@ -34,9 +34,10 @@ public sealed interface CopyTerms {
             return null;
         }
 
+        /** Open vSwitch sends reals with 15 digits, so rows that differ there may be equal here. */
         @Override
         public DatabaseSchema schemaOfCopy(DatabaseSchema source) {
-            return source;
+            return source.withoutRealIndexes();
         }
 
         @Override

@@ -176,8 +176,9 @@ final class SessionMonitors {
         });
     }
 
-    private static Monitor open(ServedDatabase database, MonitorParameters parameters) {
-        MonitorRequest wanted = parameters.request(database.schema());
+    private Monitor open(ServedDatabase database, MonitorParameters parameters) {
+        MonitorRequest asked = parameters.request(database.schema());
+        MonitorRequest wanted = eachTransaction ? asked.ofRelay() : asked;
         boolean isStandalone = database.model().word().equals(PairModel.STANDALONE.word());
         return database.monitors().open(isStandalone ? wanted.ofStandalone() : wanted);
     }

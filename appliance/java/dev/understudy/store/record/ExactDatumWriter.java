@@ -3,11 +3,8 @@ package dev.understudy.store.record;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnType;
 import dev.understudy.data.schema.DatumWriter;
-import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.AtomType;
 import dev.understudy.data.value.Datum;
-import dev.understudy.data.value.RealAtom;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Writes values so that reading gives the same again. That takes more digits than the 15 which clients see for some reals; with 15, two
@@ -21,15 +18,7 @@ public final class ExactDatumWriter {
         if (type.key().type() != AtomType.REAL && (type.value() == null || type.value().type() != AtomType.REAL)) {
             DatumWriter.write(writer, datum);
         } else {
-            DatumWriter.write(writer, datum, ExactDatumWriter::writeAtom);
-        }
-    }
-
-    private static void writeAtom(JsonWriter writer, Atom atom) {
-        if (atom instanceof RealAtom real && Double.parseDouble(JsonWriter.formatReal(real.value())) != real.value()) {
-            writer.raw(Double.toString(real.value()).getBytes(StandardCharsets.US_ASCII));
-        } else {
-            DatumWriter.write(writer, atom);
+            DatumWriter.writeExact(writer, datum);
         }
     }
 }

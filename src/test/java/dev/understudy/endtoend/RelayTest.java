@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -16,6 +17,7 @@ import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,6 +107,33 @@ class RelayTest {
         }
         JsonNode row = serverRow(relay);
         assertEquals("[\"relay\",true,false,[\"set\",[]],[\"set\",[]],[\"set\",[]]]", row.toString());
+    }
+
+    /** Only our server can send them apart, and then also within a set. */
+    @ParameterizedTest
+    @CsvSource({"OURS", "PEER"})
+    void realsThatDifferBeyond15DigitsDoNotCollide(ServerKind kind) {
+        String schema = SCHEMA.replace("[[\"n\"]]", "[[\"r\"]]")
+                .replace("\"b\":", "\"reals\":{\"type\":{\"key\":\"real\",\"min\":0,\"max\":2}},\"b\":");
+        ServerProcess source = started(ServerProcess.plan(kind, directory).name("source").database(DatabaseFile.create(kind, directory, "d", schema)).start());
+        String insert = "['D',{'op':'insert','table':'T','row':{'r':%s}}]";
+        try (JsonRpcClient client = source.connect()) {
+            client.transact(insert.formatted("1.0"));
+            client.transact(insert.formatted("1.0000000000000002"));
+        }
+        ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());
+        awaitAvailable(relay);
+        try (JsonRpcClient client = relay.connect()) {
+            assertEquals(SchemaReader.read(schema.getBytes(StandardCharsets.UTF_8)),
+                    SchemaReader.read(client.call("get_schema", Json.of("['D']")).expectResult().toString().getBytes(StandardCharsets.UTF_8)));
+            assertTrue(client.transact(insert.formatted("1.0000000000000004")).get(0).has("uuid"));
+            assertEquals(3, rows(relay).size());
+            if (kind == ServerKind.OURS) {
+                client.transact("['D',{'op':'update','table':'T','where':[['r','==',1]],'row':{'reals':['set',[1,1.0000000000000002]]}}]");
+                assertEquals(1, client.transact("['D',{'op':'select','table':'T','where':[['reals','includes',1.0000000000000002]]}]").at("/0/rows").size());
+            }
+        }
+        assertFalse(relay.logText().contains("downloading the whole database"), relay::tail);
     }
 
     private static JsonNode serverRow(ServerProcess relay) {

@@ -54,7 +54,7 @@ final class Pipeline {
         return steps.size();
     }
 
-    /** Each server has its own row versions. Monitors round reals to 15 digits, so the results of arithmetic can coincide in a relay's index. */
+    /** Each server has its own row versions. Open vSwitch's monitors round reals to 15 digits, so a relay of it lacks the exact results of arithmetic. */
     private boolean isComparable(JsonNode operation) {
         return !operation.toString().contains(VERSION) && schema.tables().stream().filter(table -> table.name().equals(operation.path("table").asText()))
                 .flatMap(table -> table.columns().stream()).filter(column -> column.type().key().atomic() == BaseType.Atomic.REAL)

@@ -1,6 +1,7 @@
 package dev.understudy.cli.understudy;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.data.engine.Database;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.client.RpcConnection;
@@ -90,10 +91,24 @@ final class MirrorSource implements Closeable {
      * @param updates takes the &lt;table-updates&gt; that a plain monitor sends before the reply
      */
     JsonReader call(String method, JsonWriter params, Consumer<JsonReader> updates) throws LostException {
+        return call(method, params, updates, RpcConnection::receive);
+    }
+
+    /** Begins to monitor the database, and returns its contents. */
+    Database download(MirrorDownload download) throws LostException {
+        call("monitor", download.request(), _ -> { }, server -> server.receive(download));
+        return download.finish();
+    }
+
+    private interface Receiving {
+        JsonRpcMessage next(RpcConnection server) throws IOException;
+    }
+
+    private JsonReader call(String method, JsonWriter params, Consumer<JsonReader> updates, Receiving receiving) throws LostException {
         try {
             long id = connection.send(method, params);
-            JsonRpcMessage message = connection.receive();
-            for (; !RpcConnection.answers(message, id); message = connection.receive()) {
+            JsonRpcMessage message = receiving.next(connection);
+            for (; !RpcConnection.answers(message, id); message = receiving.next(connection)) {
                 if (connection.echo(message)) {
                     continue;
                 } else if ("update".equals(message.method())) {

@@ -214,6 +214,10 @@ public final class DatabaseHost implements AutoCloseable {
         return model;
     }
 
+    DatabaseFile file() {
+        return file;
+    }
+
     public Syncer syncer() {
         return syncer;
     }

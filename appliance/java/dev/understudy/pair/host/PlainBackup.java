@@ -1,23 +1,18 @@
 package dev.understudy.pair.host;
 
-import dev.understudy.data.engine.Changes;
-import dev.understudy.data.engine.Database;
-import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.relay.host.LocalContents;
 import dev.understudy.relay.host.SourceLink;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
 import dev.understudy.relay.replication.SourceTransaction;
-import dev.understudy.relay.replication.Staging;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SourceSettings;
-import dev.understudy.serve.transact.ServedDatabase;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -27,15 +22,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a database in a file equal to that of another server, over the monitors that every OVSDB server has (ovsdb(7), "Active-Backup"). What the source
- * has is built beside what is served, and takes its place as one transaction; then each change of the source is one. When the source cannot be followed,
- * nothing changes here, and it is tried again. Any thread may call.
+ * has takes the place of the {@link BackupContents} at once; then each change of the source is one transaction. When the source cannot be followed,
+ * nothing changes in the file, and it is tried again. Any thread may call.
  */
-final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
+final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("replication");
 
     private final DatabaseHost host;
     private final String source;
     private final SortedSet<String> excludedTables;
+    private final BackupContents contents;
     private final SourceLink link;
     private final PairedDatabases paired;
     private final Consumer<PlainBackup> leave;
@@ -66,6 +62,7 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         this.excludedTables = settings.excludedTables();
         CopyTerms terms = new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
         this.state = new SyncState.Connecting(source);
+        this.contents = new BackupContents(host, source, this);
         AtomicLong requestIds = new AtomicLong();
         String name = host.served().name();
         this.link = new SourceLink(name, terms, requestIds::incrementAndGet, network, readers, this, (made, plain) -> greet(name, made, plain));
@@ -159,60 +156,30 @@ final class PlainBackup implements SourceLink.Keeper, AutoCloseable {
         switch (effect) {
             case Effect.Apply apply -> apply(apply, connection);
             case Effect.Began() -> {
+                host.execution().execute(() -> broken = false, null); // A backup begins only after a download.
                 LOG.info("{}: replicating {}", name(), source);
                 state = new SyncState.Replicating(source, excludedTables);
             }
-            case Effect.Ended() -> {
-                if (state instanceof SyncState.Replicating) {
-                    state = new SyncState.Connecting(source);
-                }
-            }
+            case Effect.Ended() -> interrupted();
             case Effect.Answered _, Effect.LockChanged _ -> LOG.debug("{}: ignoring an unneeded reply from the source", name());
             case Effect.ConnectedChanged changed -> LOG.debug("{}: connected: {}", name(), changed.connected());
         }
     }
 
     @Override
-    public ServedDatabase served() {
-        return host.served();
+    public LocalContents contents() {
+        return contents;
     }
 
     @Override
-    public CompletableFuture<Void> drop() {
-        return CompletableFuture.failedFuture(new IllegalStateException(TOO_DIFFERENT));
+    public boolean isClosed() {
+        return closed;
     }
 
     @Override
-    public CompletableFuture<Void> recover() {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
-    public CompletableFuture<Void> serveAnew(Database database, UuidAtom id) {
-        return replace(Staging.of(host.served().awaitMoment(Long.MAX_VALUE).snapshot(), database), id);
-    }
-
-    @Override
-    public CompletableFuture<Void> replace(Staging staging, UuidAtom id) {
-        // In the words that scripts look for; what clients here see is what differs.
-        LOG.info("{}: Monitor reply received. Resetting the database.", name());
-        if (host.facts().isNewMirror()) {
-            keepOwn(staging.changes());
-            host.facts().save();
-        }
-        return CompletableFuture.runAsync(() -> {
-            if (!closed) {
-                host.intake().replace(staging.database(), staging.changes(), staging.digest(), "contents of " + source);
-                broken = false;
-            }
-        }, host.execution()::executeLong);
-    }
-
-    /** Keeps what was written here and is not so at the source, before that takes its place. */
-    private void keepOwn(Changes changes) {
-        boolean isAnyLost = changes.isPersistent() && changes.tables().stream().flatMap(table -> table.rows().stream()).anyMatch(row -> row.before() != null);
-        if (isAnyLost) {
-            LOG.info("{}: replacing local rows that differ from {}; the previous file is kept as {}", name(), source, host.keepCopy());
+    public void interrupted() {
+        if (state instanceof SyncState.Replicating) {
+            state = new SyncState.Connecting(source);
         }
     }
 

@@ -4,7 +4,6 @@ import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Reservation;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Database;
-import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -53,17 +52,11 @@ final class Download {
         this.readers = readers;
         this.reservation = budget.reserve("the download of " + schema.name());
         this.last = previous;
-        then(() -> snapshot().thenAcceptAsync(served -> {
+        then(() -> local.snapshot().thenAcceptAsync(served -> {
             predecessor = new Predecessor(served, reservation, () -> { }); // The step that notices it makes room.
             staging = new PartwiseStaging(schema, new RandomUuids(), predecessor);
             staging.keep(served, terms);
         }, readers));
-    }
-
-    private CompletableFuture<DatabaseSnapshot> snapshot() {
-        CompletableFuture<DatabaseSnapshot> snapshot = new CompletableFuture<>();
-        local.served().model().withSnapshot(snapshot::complete, null);
-        return snapshot;
     }
 
     private CompletableFuture<Void> then(Supplier<CompletableFuture<Void>> step) {
@@ -91,28 +84,25 @@ final class Download {
         return then(() -> {
             Database database = staging.finish();
             if (isDropped || database.schema() != local.served().schema()) {
-                return serveAnew(database, id);
+                return local.serveAnew(database, id);
             }
-            return snapshot().thenComposeAsync(served -> {
+            return local.snapshot().thenComposeAsync(served -> {
                 Staging ready = Staging.of(served, database);
-                // The history would keep the old rows of a difference, whatever their size.
-                return Footprint.retainedBy(ready.changes()) > budget.partBytes() ? serveAnew(database, id) : local.replace(ready, id);
+                // The history would keep the difference whatever its size, and a backup would encode it as one record.
+                long differenceBytes = Footprint.retainedBy(ready.changes()) + Math.max(0, ready.digest().growthBytes());
+                return differenceBytes > budget.partMinBytes() ? local.serveAnew(database, id) : local.replace(ready, id);
             }, readers);
         });
-    }
-
-    private CompletableFuture<Void> serveAnew(Database database, UuidAtom id) {
-        return local.serveAnew(database, id).thenRun(() -> isDropped = false);
     }
 
     /** Skips the steps that have not begun, and frees the memory. Completes, never exceptionally, when another download may begin. */
     CompletableFuture<Void> end() {
         isAbandoned = true;
-        return last.handle((_, _) -> {
+        return last.exceptionally(_ -> null).thenCompose(_ -> {
             staging = null;
             predecessor = null;
             reservation.close();
-            return isDropped;
-        }).thenCompose(isMissing -> isMissing ? local.recover() : DONE).exceptionally(_ -> null);
+            return local.settle();
+        }).exceptionally(_ -> null);
     }
 }

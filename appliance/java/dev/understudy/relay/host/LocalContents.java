@@ -1,6 +1,7 @@
 package dev.understudy.relay.host;
 
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.relay.replication.Staging;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -9,20 +10,23 @@ import java.util.concurrent.CompletableFuture;
 /** The copy that a {@link Download} replaces. The methods are called one at a time, off the writer, and each future completes when its change is made. */
 public interface LocalContents {
     /** Why clients are disconnected when a download cannot be published as a difference. */
-    String TOO_DIFFERENT = "the source's contents differ too much from this copy to hold both in memory";
+    String TOO_DIFFERENT = "the source's contents differ too much from this copy to be sent as an update";
 
     /** What serves the copy at present. Thread-safe. */
     ServedDatabase served();
 
-    /** Stops serving the contents, and lets go of them. {@link #serveAnew} or {@link #recover} follows. */
-    CompletableFuture<Void> drop();
+    /** The contents, with all updates that the source has sent so far. */
+    CompletableFuture<DatabaseSnapshot> snapshot();
 
-    /** The download for which the contents were dropped has failed. */
-    CompletableFuture<Void> recover();
+    /** Stops serving the contents, and lets go of them. */
+    CompletableFuture<Void> drop();
 
     /** Serves other contents, of any schema. Monitors cannot continue. */
     CompletableFuture<Void> serveAnew(Database database, UuidAtom id);
 
     /** Serves other contents of the same schema, which monitors see as one transaction. */
     CompletableFuture<Void> replace(Staging staging, UuidAtom id);
+
+    /** Ends every download. If that has dropped the contents and then failed, this serves them again where it can. */
+    CompletableFuture<Void> settle();
 }

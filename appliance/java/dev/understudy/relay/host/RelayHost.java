@@ -1,7 +1,9 @@
 package dev.understudy.relay.host;
 
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.engine.UuidSource;
 import dev.understudy.data.monitor.History;
@@ -29,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a database that is a copy of another server's: has it followed, and puts what comes from there in the place of what is served. */
-final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
+final class RelayHost implements Copies, SourceLink.Keeper, LocalContents, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
     private final DatabaseOwner owner;
@@ -199,8 +201,21 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
     }
 
     @Override
+    public LocalContents contents() {
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<DatabaseSnapshot> snapshot() {
+        CompletableFuture<DatabaseSnapshot> snapshot = new CompletableFuture<>();
+        model.withSnapshot(snapshot::complete, null);
+        return snapshot;
+    }
+
+    @Override
     public CompletableFuture<Void> drop() {
-        LOG.warn("{}: {}; the database is unavailable until the download is complete", served.name(), TOO_DIFFERENT);
+        LOG.warn("{}: disconnecting all clients until the source's contents are loaded, because the old ones do not fit into memory beside them; "
+                + "to avoid that, give the server {}", served.name(), MemoryBudget.LARGER_HEAP);
         return onWriter(() -> {
             succeed(new Database(ServedDatabase.placeFor(served.name()), new RandomUuids()), false, UuidAtom.ZERO);
             owner.dismissClients(TOO_DIFFERENT);
@@ -209,7 +224,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, AutoCloseable {
 
     /** Only another download brings contents. */
     @Override
-    public CompletableFuture<Void> recover() {
+    public CompletableFuture<Void> settle() {
         return CompletableFuture.completedFuture(null);
     }
 

@@ -51,7 +51,10 @@ public final class SourceLink {
     private static final Logger LOG = LoggerFactory.getLogger("relay");
 
     /** Who sees to the effects that are not about the connection. */
-    public interface Keeper extends LocalContents {
+    public interface Keeper {
+        /** What downloads replace. */
+        LocalContents contents();
+
         /**
          * Does what the follower wants; must not block.
          *
@@ -375,7 +378,7 @@ public final class SourceLink {
     /** Adds rows to the download, which begins with the first. */
     private Download load(DatabaseSchema schema, TableUpdates rows) {
         if (download == null) {
-            download = new Download(downloadEnded, schema, terms, keeper, budget, readers);
+            download = new Download(downloadEnded, schema, terms, keeper.contents(), budget, readers);
             downloadBeganMs = network.clockMs().getAsLong();
         }
         Download mine = download;

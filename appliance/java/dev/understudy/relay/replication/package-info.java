@@ -4,13 +4,13 @@
  *
  * <p>A {@link dev.understudy.relay.replication.Follower} decides. It is a state machine that is told what happened
  * ({@link dev.understudy.relay.replication.Event}) and says what to do ({@link dev.understudy.relay.replication.Effect}); it knows no sockets, threads or
- * clocks, so a test can lead it through any order of events. The work that grows with the data has no state: {@link dev.understudy.relay.replication.Staging}
- * builds the whole contents beside those that are served and says in what they differ, {@link dev.understudy.relay.replication.SourceTransaction} makes one
- * change of the source here.
+ * clocks, so a test can lead it through any order of events. The work that grows with the data is done elsewhere:
+ * {@link dev.understudy.relay.replication.PartwiseStaging} builds the whole contents as their parts arrive, {@link dev.understudy.relay.replication.Staging}
+ * says in what they differ from those that are served, {@link dev.understudy.relay.replication.SourceTransaction} makes one change of the source here.
  *
  * <p>What holds always:
  * <ul>
- * <li>Contents are never emptied to be filled again. Whoever watches the copy sees only what differs, however the copy came about.
+ * <li>Empty or partial contents are never served. A client of the copy sees what differs, or is disconnected if the memory has no room for that.
  * <li>The source is asked to go on from a transaction id only when exactly what it told up to there is here.
  * <li>What does not fit is never applied in part; after it nothing is applied until the whole contents have come again.
  * <li>What a source sends is text from outside: anything wrong with it ends in a fresh connection, never in wrong contents.

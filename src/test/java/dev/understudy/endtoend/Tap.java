@@ -34,6 +34,8 @@ final class Tap implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicInteger dumps = new AtomicInteger();
     private volatile UnaryOperator<String> forgery = text -> text;
+    private final AtomicInteger breaks = new AtomicInteger();
+    private volatile long connectionLimitBytes = Long.MAX_VALUE;
     private volatile int bytesPerMs = Integer.MAX_VALUE;
 
     Tap(InetSocketAddress target) {
@@ -69,6 +71,16 @@ final class Tap implements AutoCloseable {
         bytesPerMs = toBytesPerMs;
     }
 
+    /** From now on a connection ends when the server has sent so much over it. */
+    void breakAfter(long bytes) {
+        connectionLimitBytes = bytes;
+    }
+
+    /** How many connections were ended for that. */
+    int breaks() {
+        return breaks.get();
+    }
+
     private void accept(InetSocketAddress target) {
         while (!listener.isClosed()) {
             try {
@@ -98,7 +110,13 @@ final class Tap implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             byte[] buffer = new byte[BUFFER_BYTES];
             String before = "";
+            long passedBytes = 0;
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                passedBytes += length;
+                if (counting && passedBytes > connectionLimitBytes) {
+                    breaks.incrementAndGet();
+                    break;
+                }
                 String said = new String(buffer, 0, length, StandardCharsets.ISO_8859_1);
                 if (counting) {
                     said = forgery.apply(said);

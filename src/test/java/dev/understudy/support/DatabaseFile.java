@@ -2,10 +2,14 @@ package dev.understudy.support;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -53,6 +57,17 @@ public final class DatabaseFile {
             return create(kind, directory, name, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A record of a standalone file, from one line of ASCII in which single quotes stand for double ones. */
+    public static String record(String json) {
+        String line = json.replace('\'', '"') + "\n";
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-1").digest(line.getBytes(StandardCharsets.UTF_8));
+            return "OVSDB JSON " + line.length() + " " + HexFormat.of().formatHex(digest) + "\n" + line;
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
         }
     }
 }

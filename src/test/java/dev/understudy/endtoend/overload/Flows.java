@@ -3,15 +3,12 @@ package dev.understudy.endtoend.overload;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -47,17 +44,7 @@ final class Flows {
     static Path create(Path directory, int flows, int addresses) throws IOException {
         String rows = "{'Global':{'%s':{}},'Group':{'%s':{'addresses':%s}},'Flow':{%s}}"
                 .formatted(uuid(-1), uuid(-2), addresses(addresses, 0), join(flows, i -> "'" + uuid(i) + "':" + row(i)));
-        return Files.writeString(directory.resolve("contents.db"), record(SCHEMA.replace("\n", "")) + record(rows));
-    }
-
-    private static String record(String json) {
-        String line = json.replace('\'', '"') + "\n";
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-1").digest(line.getBytes(StandardCharsets.UTF_8));
-            return "OVSDB JSON " + line.length() + " " + HexFormat.of().formatHex(digest) + "\n" + line;
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
+        return Files.writeString(directory.resolve("contents.db"), DatabaseFile.record(SCHEMA.replace("\n", "")) + DatabaseFile.record(rows));
     }
 
     static UUID uuid(int number) {

@@ -67,7 +67,7 @@ final class ClusterCheck {
         ClusterHeader header;
         try (RecordFile records = RecordFile.open(log, EnumSet.of(FileKind.CLUSTERED))) {
             records.next();
-            header = ClusterReader.header(records.text());
+            header = ClusterReader.header(records);
         }
         if (header.origin() instanceof ClusterHeader.Joining) {
             surroundings.print(file + " has not joined the cluster, omitting");

@@ -279,7 +279,7 @@ final class ClusterCommands {
                 throw new FatalException(path + ": not a clustered database");
             }
             file.next();
-            return ClusterReader.header(file.text());
+            return ClusterReader.header(file);
         }
     }
 

@@ -32,7 +32,7 @@ final class InfoCommands {
                 file.next();
                 return surroundings.print(switch (file.kind()) {
                     case STANDALONE -> file.schema().name();
-                    case CLUSTERED -> ClusterReader.header(file.text()).name();
+                    case CLUSTERED -> ClusterReader.header(file).name();
                 });
             }
         });

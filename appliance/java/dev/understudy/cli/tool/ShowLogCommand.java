@@ -15,9 +15,12 @@ import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
+import dev.understudy.store.record.RecordOutline;
+import dev.understudy.store.record.TransactionVisitor;
 import java.util.EnumSet;
 import java.util.SortedMap;
 import java.util.StringJoiner;
+import java.util.function.Consumer;
 
 /** The command that shows the records of a file of either kind: show-log. */
 final class ShowLogCommand {
@@ -75,13 +78,15 @@ final class ShowLogCommand {
 
     private static void showClustered(RecordFile file, TransactionPrinter texts) {
         for (long number = 0; file.next(); number++) {
-            JsonReader text = file.text();
+            RecordOutline outline = ClusterReader.outline(file);
+            JsonReader text = outline.reader();
+            Consumer<TransactionVisitor> omitted = outline.omitted() == null ? null : visitor -> file.visit(outline.omitted(), visitor);
             texts.print("record " + number + ":\n");
             try {
                 if (number == 0) {
-                    show(ClusterReader.header(text), texts);
+                    show(ClusterReader.header(text), omitted, texts);
                 } else {
-                    show(ClusterReader.record(text), texts);
+                    show(ClusterReader.record(text), omitted, texts);
                 }
             } catch (UnreadableData e) {
                 throw new FatalException(e.getMessage());
@@ -92,7 +97,7 @@ final class ShowLogCommand {
         }
     }
 
-    private static void show(ClusterHeader header, TransactionPrinter texts) {
+    private static void show(ClusterHeader header, Consumer<TransactionVisitor> omitted, TransactionPrinter texts) {
         texts.print(" name: \"" + header.name() + "'\n local address: \"" + header.localAddress() + "\"\n");
         showId(" server_id: ", header.serverId(), texts);
         if (header.clusterId() != null) {
@@ -108,14 +113,14 @@ final class ShowLogCommand {
                 texts.print(" prev_index: " + Long.toUnsignedString(snapshot.index()) + "\n prev_term: " + Long.toUnsignedString(snapshot.term()) + "\n");
                 showServers(" prev_servers: ", servers, texts);
                 showId(" prev_eid: ", snapshot.data().id(), texts);
-                showData(" prev_", snapshot.data(), texts);
+                showData(" prev_", snapshot.data(), omitted, texts);
             }
             case ClusterHeader.Beside beside -> showServers(" prev_servers: ", beside.servers(), texts);
             case ClusterHeader.Member empty -> { }
         }
     }
 
-    private static void show(ClusterRecord record, TransactionPrinter texts) {
+    private static void show(ClusterRecord record, Consumer<TransactionVisitor> omitted, TransactionPrinter texts) {
         if (record.comment() != null) {
             texts.print(" comment: \"" + record.comment() + "\"\n");
         }
@@ -128,7 +133,7 @@ final class ShowLogCommand {
                 }
                 if (entry.data() != null) {
                     showId(" eid: ", entry.data().id(), texts);
-                    showData(" ", entry.data(), texts);
+                    showData(" ", entry.data(), omitted, texts);
                 }
             }
             case ClusterRecord.Term term -> showTerm(term.term(), texts);
@@ -161,7 +166,8 @@ final class ShowLogCommand {
         texts.print(all.toString());
     }
 
-    private static void showData(String prefix, ClusterData data, TransactionPrinter texts) {
+    /** @param omitted shows the transaction to a visitor if it is too long to be in {@code data}, and is null otherwise */
+    private static void showData(String prefix, ClusterData data, Consumer<TransactionVisitor> omitted, TransactionPrinter texts) {
         if (!data.isPair()) {
             texts.print(" ***invalid data***\n");
             return;
@@ -175,13 +181,19 @@ final class ShowLogCommand {
         JsonReader transaction = data.transaction();
         if (transaction != null && transaction.peek() == JsonToken.OBJECT) {
             int start = transaction.position();
-            TransactionPrinter.Heading heading = texts.new Heading();
-            RecordFile.visit(transaction, heading);
-            heading.print();
-            if (texts.showsRows()) {
+            showTransaction(omitted != null ? omitted : visitor -> {
                 transaction.seek(start);
-                RecordFile.visit(transaction, texts.rows(heading));
-            }
+                RecordFile.visit(transaction, visitor);
+            }, texts);
+        }
+    }
+
+    private static void showTransaction(Consumer<TransactionVisitor> transaction, TransactionPrinter texts) {
+        TransactionPrinter.Heading heading = texts.new Heading();
+        transaction.accept(heading);
+        heading.print();
+        if (texts.showsRows()) {
+            transaction.accept(texts.rows(heading));
         }
     }
 

@@ -69,6 +69,14 @@ class LargeClusterFileTest {
     }
 
     @Test
+    void theLogShowsTheCommentAndTheRowsOfLongRecords() {
+        String snapshot = rows(0, ROWS).replaceFirst("}$", ",\"_comment\":\"behind the rows\"}");
+        String file = tools.file("c.db", "CLUSTER", header(snapshot), entry(2, rows(ROWS, 1)), entry(3, rows(ROWS + 1, ROWS)));
+        assertEquals(tools.peers("show-log", file), tools.ours("show-log", file));
+        assertEquals(2 * ROWS + 1, tools.ours("-m", "show-log", file).output().lines().filter(line -> line.startsWith("  table T insert row")).count());
+    }
+
+    @Test
     void damageThatEndsTheRowsEarlyIsReportedAsAWrongHash() throws IOException {
         Path file = Path.of(tools.file("c.db", "CLUSTER", header(rows(0, ROWS))));
         Files.writeString(file, Files.readString(file).replace("x1500\"},\"", "x1500\"}}}"));

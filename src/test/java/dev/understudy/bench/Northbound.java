@@ -88,7 +88,8 @@ record Northbound(Path schema, int ports) {
         if (last) {
             writeTable(out, "NB_Global", 0, 1, _ -> "{}");
             writeTable(out, "Address_Set", 0, 1, _ -> "{'name':'all','addresses':" + set(ports / 10, i -> "'" + address(i) + "'") + "}");
-            writeTable(out, "Load_Balancer", 0, 1, _ -> "{'name':'all','vips':['map',[" + list(ports / 10, i -> "['" + address(i) + ":80','10.0.0.1:80']") + "]]}");
+            writeTable(out, "Load_Balancer", 0, 1,
+                    _ -> "{'name':'all','vips':['map',[" + list(ports / 10, i -> "['" + address(i) + ":80','10.0.0.1:80']") + "]]}");
         }
         write(out, "}");
     }

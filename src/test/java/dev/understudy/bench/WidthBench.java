@@ -51,7 +51,8 @@ public final class WidthBench {
             bench = new WidthBench(Integer.parseInt(option(arguments, PORTS, Integer.toString(USUAL_PORTS))));
             options = Options.parse(Stream.of(arguments).filter(word -> !word.startsWith(ROWS) && !word.startsWith(PORTS)).toList(), List.of());
         } catch (IllegalArgumentException e) {
-            System.err.println("bench-width: " + e.getMessage() + "\n" + Options.usage(List.of()) + String.join(", ", all.stream().map(WidthRow::name).toList()));
+            System.err.println("bench-width: " + e.getMessage() + "\n" + Options.usage(List.of())
+                    + String.join(", ", all.stream().map(WidthRow::name).toList()));
             System.exit(2);
             return;
         }

@@ -77,8 +77,8 @@ final class WidthCommands {
     private void pages() {
         String database = "?db=" + Northbound.NAME;
         String ports = "/rows" + database + "&table=" + PORT;
-        for (String page : List.of("/livez", "/readyz", "/health", "/primary", "/replica", "/sync", "/status", "/metrics", "overview: /", "/page.css", "/page.js",
-                "/tables" + database, ports, "search: " + ports + "&find=no-such-port", "row: " + ports + "&row=" + Northbound.uuid(PORT, 7),
+        for (String page : List.of("/livez", "/readyz", "/health", "/primary", "/replica", "/sync", "/status", "/metrics", "overview: /", "/page.css",
+                "/page.js", "/tables" + database, ports, "search: " + ports + "&find=no-such-port", "row: " + ports + "&row=" + Northbound.uuid(PORT, 7),
                 "large-rows: /rows" + database + "&table=Port_Group", "/history" + database, "transaction: /history" + database + "&id=CHANGE")) {
             rows.add(new WidthRow("http-" + name(page).replace("/", ""), Subject.OWN_SERVER, site -> {
                 URI address = URI.create("http://127.0.0.1:" + site.httpPort() + body(page).replace("CHANGE", site.archivedChange()));
@@ -97,8 +97,8 @@ final class WidthCommands {
     }
 
     private void tool() {
-        for (String command : List.of("create NEW SCHEMA", "compact LOG NEW", "convert FILE SCHEMA NEW", "transact COPY " + WRITE, "query-all: query FILE " + READ_ALL,
-                "show-log LOG", "show-log-m: -m show-log LOG", "show-log-mm: -mm show-log LOG", "show-log-compacted: -mm show-log FILE",
+        for (String command : List.of("create NEW SCHEMA", "compact LOG NEW", "convert FILE SCHEMA NEW", "transact COPY " + WRITE,
+                "query-all: query FILE " + READ_ALL, "show-log LOG", "show-log-m: -m show-log LOG", "show-log-mm: -mm show-log LOG", "show-log-compacted: -mm show-log FILE",
                 "needs-conversion FILE SCHEMA", "db-name FILE", "db-version FILE", "db-cksum FILE", "db-is-standalone FILE", "db-is-clustered FILE",
                 "schema-name SCHEMA", "schema-version SCHEMA", "schema-cksum SCHEMA", "compare-versions 1.0.0 < 2.0.0",
                 "create-cluster NEW FILE unix:raft", "join-cluster NEW " + Northbound.NAME + " unix:raft unix:other", "cluster-to-standalone NEW MEMBER",

@@ -243,7 +243,8 @@ final class WidthRequests {
     }
 
     private static String waitFor(String table, String where, String column, String value, int timeoutMs) {
-        return operation("wait", table, where, ",'timeout':" + timeoutMs + ",'columns':['" + column + "'],'until':'==','rows':[{'" + column + "':" + value + "}]");
+        return operation("wait", table, where,
+                ",'timeout':" + timeoutMs + ",'columns':['" + column + "'],'until':'==','rows':[{'" + column + "':" + value + "}]");
     }
 
     private static String insert(String table, int number, String row) {

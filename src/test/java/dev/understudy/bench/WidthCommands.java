@@ -98,7 +98,8 @@ final class WidthCommands {
 
     private void tool() {
         for (String command : List.of("create NEW SCHEMA", "compact LOG NEW", "convert FILE SCHEMA NEW", "transact COPY " + WRITE,
-                "query-all: query FILE " + READ_ALL, "show-log LOG", "show-log-m: -m show-log LOG", "show-log-mm: -mm show-log LOG", "show-log-compacted: -mm show-log FILE",
+                "query-all: query FILE " + READ_ALL, "show-log LOG", "show-log-m: -m show-log LOG", "show-log-mm: -mm show-log LOG",
+                "show-log-compacted: -mm show-log FILE",
                 "needs-conversion FILE SCHEMA", "db-name FILE", "db-version FILE", "db-cksum FILE", "db-is-standalone FILE", "db-is-clustered FILE",
                 "schema-name SCHEMA", "schema-version SCHEMA", "schema-cksum SCHEMA", "compare-versions 1.0.0 < 2.0.0",
                 "create-cluster NEW FILE unix:raft", "join-cluster NEW " + Northbound.NAME + " unix:raft unix:other", "cluster-to-standalone NEW MEMBER",

@@ -3,6 +3,7 @@ package dev.understudy.endtoend.overload;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -38,6 +39,9 @@ final class FullServers implements AutoCloseable {
     /** The longest that is allowed, so that no pause causes an election. */
     private static final int ELECTION_TIMER_MS = 600_000;
     private static final int SWITCHES_AT_ONCE = 4;
+    /** Each poll opens a connection, and may read every port. */
+    private static final int POLL_PAUSE_MS = 200;
+    private static final String READ_COUNTER = "{'op':'select','table':'Global','where':[]}";
 
     enum Model { STANDALONE, PAIR, CLUSTER, RELAY, BACKUP_OF_OPEN_VSWITCH }
 
@@ -196,8 +200,9 @@ final class FullServers implements AutoCloseable {
     /** Tries a write that changes no port. */
     boolean takesWrite(ServerProcess server) throws IOException {
         try (JsonRpcClient client = server.connect()) {
-            counter++;
-            return client.poll(Switches.params("{'op':'update','table':'Global','where':[],'row':{'counter':" + counter + "}}")).at("/0/count").asInt() == 1;
+            JsonNode results = client.poll(Switches.params(Flows.BUMP + "," + READ_COUNTER));
+            counter = results.at("/1/rows/0/counter").asInt();
+            return results.findParent("error") == null;
         }
     }
 
@@ -208,7 +213,7 @@ final class FullServers implements AutoCloseable {
             AtomicReference<String> difference = new AtomicReference<>("it lacks the last write");
             await(difference, () -> {
                 try (JsonRpcClient client = server.connect()) {
-                    return client.poll(Switches.params("{'op':'select','table':'Global','where':[]}")).at("/0/rows/0/counter").asInt() == counter
+                    return client.poll(Switches.params(READ_COUNTER)).at("/0/rows/0/counter").asInt() >= counter
                             && difference.updateAndGet(_ -> describe(server, client)) == null;
                 }
             });
@@ -230,11 +235,14 @@ final class FullServers implements AutoCloseable {
         Waiting.until(LIMIT, () -> {
             assertAlive();
             try {
-                return condition.call();
-            } catch (UncheckedIOException | AssertionError e) {
+                if (condition.call()) {
+                    return true;
+                }
+            } catch (IOException | UncheckedIOException | AssertionError e) {
                 last.set(e);
-                return false;
             }
+            Waiting.pause(POLL_PAUSE_MS);
+            return false;
         }, () -> description + "; last error: " + last);
     }
 

@@ -98,7 +98,8 @@ class CostTest {
 
     @Test
     void aShortRequestIsLongIfItCollectsManyRows() {
-        assertIsLong(list(500, i -> Stage.insert("Port", 2 + i, "")) + "," + Stage.insert("Group", 1, "'owned':['set',[" + list(500, i -> "@" + (2 + i)) + "]]"),
+        assertIsLong(list(500, i -> Stage.insert("Port", 2 + i, "")) + ","
+                + Stage.insert("Group", 1, "'owned':['set',[" + list(500, i -> "@" + (2 + i)) + "]]"),
                 "{'op':'delete'," + FIRST + "}");
     }
 

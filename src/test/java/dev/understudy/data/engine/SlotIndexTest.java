@@ -41,7 +41,7 @@ class SlotIndexTest {
                 slots.add(slot);
                 index.add(hash, slot);
             } else {
-                index.remove(hash, slots.remove(random.nextInt(slots.size())));
+                index.remove(hash, slots.remove(/* index */ random.nextInt(slots.size())));
             }
             List<Integer> offered = new ArrayList<>();
             index.find(hash, candidate -> !offered.add(candidate));

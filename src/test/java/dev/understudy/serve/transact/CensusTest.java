@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class CensusTest {
@@ -27,13 +28,19 @@ class CensusTest {
     private final MemoryBudget budget = new MemoryBudget(32L << 20);
     private final Database database = new Database(SchemaReader.read(Theatre.SCHEMA.getBytes(StandardCharsets.UTF_8)), () -> 1);
     private final ServedDatabase served = new ServedDatabase(database.schema(), new History(UuidAtom.ZERO), budget);
+    private final Theatre theatre = new Theatre(false);
     private int rows;
+
+    @AfterEach
+    void close() {
+        theatre.close();
+    }
 
     /** Only gives out snapshots. */
     private final class Model implements ServiceModel {
         @Override
         public Execution execution() {
-            throw new UnsupportedOperationException();
+            return theatre.model.execution();
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.TableSnapshot;
 import dev.understudy.data.schema.ColumnSchema;
+import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.StringAtom;
 import dev.understudy.store.archive.RowLabels;
 import java.util.ArrayList;
@@ -46,10 +47,11 @@ final class RowsPage {
         String string = StringAtom.of(text).toString();
         String written = string.startsWith("\"") ? string.substring(1, string.length() - 1) : string;
         List<Row> found = new ArrayList<>();
+        Datum[] misses = new Datum[searched.size()];
         int passed = 0;
         for (int page = 0; page < table.pageCount(); page++) {
             for (Row row : table.page(page)) {
-                if (row == null || !text.isEmpty() && !holds(row, written) || passed++ < from) {
+                if (row == null || !text.isEmpty() && !holds(row, written, misses) || passed++ < from) {
                     continue;
                 }
                 if (found.size() == ROWS_SHOWN) {
@@ -62,8 +64,19 @@ final class RowsPage {
         return found;
     }
 
-    private boolean holds(Row row, String written) {
-        return searched.stream().map(column -> row.get(column).toString()).anyMatch(value -> value.contains(text) || value.contains(written));
+    /** @param misses for each searched column, the last value that lacked the text. Most rows share it, so it need not be formatted again */
+    private boolean holds(Row row, String written, Datum[] misses) {
+        for (int i = 0; i < misses.length; i++) {
+            Datum value = row.get(searched.get(i));
+            if (value != misses[i]) {
+                String formatted = value.toString();
+                if (formatted.contains(text) || formatted.contains(written)) {
+                    return true;
+                }
+                misses[i] = value;
+            }
+        }
+        return false;
     }
 
     void write(Html to) {

@@ -73,10 +73,19 @@ public final class ContentMetrics {
         }
         text.append(name);
         for (int i = 0; i < sample.labels().length; i += 2) {
-            text.append(i == 0 ? '{' : ',').append(sample.labels()[i]).append("=\"")
-                    .append(Scrape.plainLabel(sample.labels()[i + 1]).replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+            text.append(i == 0 ? '{' : ',').append(sample.labels()[i]).append("=\"").append(escaped(sample.labels()[i + 1])).append('"');
         }
         text.append("} ").append(sample.value()).append('\n');
+    }
+
+    /** Nearly all labels are short ASCII, and stay as they are. */
+    private static String escaped(String label) {
+        boolean isSimple = label.length() <= Scrape.LABEL_LIMIT_CHARACTERS;
+        for (int i = 0; isSimple && i < label.length(); i++) {
+            char c = label.charAt(i);
+            isSimple = c >= ' ' && c <= '~' && c != '"' && c != '\\';
+        }
+        return isSimple ? label : Scrape.plainLabel(label).replace("\\", "\\\\").replace("\"", "\\\"");
     }
 
     public void close() {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class Scrape {
     private static final String TOTAL = "_total";
     /** Clients choose some label values, such as the name of a chassis. A longer one is cut. */
-    private static final int LABEL_LIMIT_CHARACTERS = 1_024;
+    static final int LABEL_LIMIT_CHARACTERS = 1_024;
     private static final double[] LIMITS_SECONDS = limits();
 
     private final Map<String, Map<Labels, Double>> values = new LinkedHashMap<>();

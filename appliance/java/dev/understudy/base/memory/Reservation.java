@@ -1,8 +1,8 @@
 package dev.understudy.base.memory;
 
 /**
- * Memory for one piece of the server's own work, such as a plan or a page. The work grows the reservation before it allocates, and closes it when the memory is garbage.
- * Growing may drop caches, so the caller must not hold the lock of a cache.
+ * Memory for one piece of the server's own work, such as a plan or a page. The work grows the reservation before it allocates, and closes it
+ * when the memory is garbage. Growing may drop caches, so the caller must not hold the lock of a cache.
  */
 public final class Reservation implements AutoCloseable {
     private final Account account;

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.ExecutionException;
@@ -131,7 +132,7 @@ final class OvnContents {
     }
 
     private static ContentMetrics.Sample timestamp(Fields row, String database) {
-        String timestamp = row.value("options", "e2e_timestamp") instanceof Atom atom ? Fields.text(atom) : "";
+        String timestamp = Optional.ofNullable(row.value("options", "e2e_timestamp")).map(Fields::text).orElse("");
         return sample(timestamp.matches("\\d+") ? Double.parseDouble(timestamp) : 0, "db_name", database);
     }
 

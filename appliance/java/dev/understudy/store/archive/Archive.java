@@ -308,7 +308,8 @@ public final class Archive {
         int count = to.segment() - from.segment() + 1;
         int last = isNewestFirst ? from.segment() : to.segment();
         try (LongWork work = LongWork.begin("reading the archive", count); Reservation aheadMemory = memory.part()) {
-            ReadAhead ahead = clues != null && hasRoomToSpare() && aheadMemory.tryGrow(AHEAD_LIMIT_BYTES) ? new ReadAhead(last, index -> readAhead(index, clues)) : null;
+            ReadAhead ahead = clues != null && hasRoomToSpare() && aheadMemory.tryGrow(AHEAD_LIMIT_BYTES)
+                    ? new ReadAhead(last, index -> readAhead(index, clues)) : null;
             for (int done = 0; done < count; work.reach(++done)) {
                 int index = isNewestFirst ? to.segment() - done : from.segment() + done;
                 boolean isBoundary = index > from.segment() && segments.get(index).start() != Segment.Start.CONTINUES && !faults.containsKey(index);

@@ -16,8 +16,9 @@ class ReservationTest {
     void aRefusalNamesTheWorkTheSizesAndTheRemedy() {
         Reservation page = budget.reserve("the page", 300 * KB);
         Reservation plan = budget.reserve("the plan", 500 * KB);
-        assertEquals("the plan needs at least 600 kB of memory, but the server has only 580 kB free; try again when other work has released its 300 kB, or give the server "
-                + MemoryBudget.LARGER_HEAP, assertThrows(NoRoomException.class, () -> plan.grow(100 * KB)).getMessage());
+        assertEquals("the plan needs at least 600 kB of memory, but the server has only 580 kB free; "
+                + "try again when other work has released its 300 kB, or give the server " + MemoryBudget.LARGER_HEAP,
+                assertThrows(NoRoomException.class, () -> plan.grow(100 * KB)).getMessage());
         assertEquals(500 * KB, plan.bytes());
         page.close();
         plan.grow(100 * KB);

@@ -1,9 +1,9 @@
 package dev.understudy.serve.timeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -68,11 +69,9 @@ class FullServerTest {
                 .jvmOptions(HEAP).start();
         write("{'op':'insert','table':'NB_Global','row':{}}");
         beforeCreation = lastId();
-        while (kilobytes("data") < DATA_KB && tryWrite(addSwitch(switchCount))) {
-            switchCount++;
+        while (kilobytes("data") < DATA_KB) {
+            write(addSwitch(switchCount++));
         }
-        // The limit may have been reached on an estimate.
-        write(deleteSwitch(--switchCount));
         write("{'op':'insert','table':'Address_Set','row':{'name':'old'}}");
         beforeChange = lastId();
         for (int number = 0; number < switchCount; number++) {
@@ -104,16 +103,11 @@ class FullServerTest {
     }
 
     /** Waits for the archive, which would otherwise skip a backlog. */
-    private static boolean tryWrite(String operations) throws IOException {
-        try (JsonRpcClient client = JsonRpcClient.connect(server.socket())) {
-            JsonNode results = client.call("transact", Json.of("['OVN_Northbound'," + operations + "]")).expectResult();
-            Waiting.until(LIMIT, () -> ask("understudy/archive").lines().count() == 1, () -> ask("understudy/archive"));
-            return results.findValue("error") == null;
-        }
-    }
-
     private static void write(String operations) throws IOException {
-        assertTrue(tryWrite(operations), operations);
+        try (JsonRpcClient client = JsonRpcClient.connect(server.socket())) {
+            assertNull(client.call("transact", Json.of("['OVN_Northbound'," + operations + "]")).expectResult().findValue("error"));
+        }
+        Waiting.until(LIMIT, () -> ask("understudy/archive").lines().count() == 1, () -> ask("understudy/archive"));
     }
 
     private static String ask(String command, String... arguments) {
@@ -133,16 +127,18 @@ class FullServerTest {
         Stream.of(parts).forEach(part -> assertTrue(text.contains(part), () -> "no '" + part + "' in:\n" + text));
     }
 
-    private static HttpResponse<String> get(String path) {
+    /** Empty if the connection was closed. */
+    private static Optional<HttpResponse<String>> get(String path) {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.sendAsync(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.httpPort() + path))
-                    .header("Authorization", "Bearer " + TOKEN).build(), HttpResponse.BodyHandlers.ofString()).exceptionally(_ -> null).join();
+                    .header("Authorization", "Bearer " + TOKEN).build(), HttpResponse.BodyHandlers.ofString())
+                    .handle((page, _) -> Optional.ofNullable(page)).join();
         }
     }
 
     /** The server gives up on a busy database after a second, and drops a reader that pauses while others hold memory. */
     private static void awaitPage(String path, Predicate<String> isComplete) {
-        Waiting.until(LIMIT, () -> get(path) instanceof HttpResponse<String> page && page.statusCode() == 200 && isComplete.test(page.body()),
+        Waiting.until(LIMIT, () -> get(path).filter(page -> page.statusCode() == 200 && isComplete.test(page.body())).isPresent(),
                 () -> path + " is not complete; " + server.tail());
     }
 

@@ -217,8 +217,8 @@ final class RelayHost implements Copies, SourceLink.Keeper, LocalContents, AutoC
         LOG.warn("{}: disconnecting all clients until the source's contents are loaded, because the old ones do not fit into memory beside them; "
                 + "to avoid that, give the server {}", served.name(), MemoryBudget.LARGER_HEAP);
         return onWriter(() -> {
-            succeed(new Database(ServedDatabase.placeFor(served.name()), new RandomUuids()), false, UuidAtom.ZERO);
             owner.dismissClients(TOO_DIFFERENT);
+            succeed(new Database(ServedDatabase.placeFor(served.name()), new RandomUuids()), false, UuidAtom.ZERO);
         });
     }
 

@@ -71,7 +71,8 @@ class BatchedCopyTest {
         String ports = "'ports':['set',[" + join(ROWS, i -> reference("Port", i)) + "]]";
         String queues = "'queues':['map',[" + join(ROWS, i -> "[" + i + "," + reference("Queue", ROWS + i) + "]") + "]]";
         return load("{" + String.join(",", table("Switch", 1, _ -> ports + "," + queues), table("Group", ROWS, i -> i < 2 ? ports : ""),
-                table("Binding", ROWS, i -> "'group':" + reference("Group", i)), table("Alarm", alarms, i -> TEXT + ",'port':" + reference("Port", ROWS - 1 - i)),
+                table("Binding", ROWS, i -> "'group':" + reference("Group", i)),
+                table("Alarm", alarms, i -> TEXT + ",'port':" + reference("Port", ROWS - 1 - i)),
                 table("Port", ROWS, i -> TEXT + ",'queue':" + reference("Queue", i)),
                 table("Queue", 2 * ROWS + 2, i -> i < 2 * ROWS ? TEXT : "'next':" + reference("Queue", i ^ 1))) + "}");
     }

@@ -123,7 +123,8 @@ class FullHeapCopyTest {
             for (int row = 0; row < ROWS; ) {
                 ArrayNode params = Json.array().add("db");
                 for (int end = row + ROWS_AT_ONCE; row < end; row++) {
-                    params.add(Json.of("{'op':'update','table':'Thing','where':[['_uuid','==',['uuid','" + uuid(row) + "']]],'row':" + values(row, round) + "}"));
+                    params.add(Json.of("{'op':'update','table':'Thing','where':[['_uuid','==',['uuid','" + uuid(row) + "']]],'row':"
+                            + values(row, round) + "}"));
                 }
                 JsonNode results = client.transact(params);
                 assertEquals(ROWS_AT_ONCE, results.findValues("count").size(), results::toString);

@@ -7,7 +7,6 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
 import java.util.IdentityHashMap;
-import java.util.Map;
 
 /**
  * The contents that a server keeps serving while it loads others in their place. Each new row shares what is unchanged with the old row, also under another
@@ -29,7 +28,7 @@ public final class Predecessor {
     private final Runnable drop;
     private final Footprint footprint;
     /** By the schema of the new table. */
-    private final Map<TableSchema, OldTable> tables = new IdentityHashMap<>();
+    private final IdentityHashMap<TableSchema, OldTable> tables = new IdentityHashMap<>();
     private DatabaseSnapshot old;
     private long unchargedBytes;
     private volatile boolean isDropped;

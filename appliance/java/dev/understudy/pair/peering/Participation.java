@@ -97,6 +97,7 @@ public final class Participation implements CopyEvents {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
     private volatile boolean isResuming;
+    private volatile boolean isInstalling;
     /** How many full copies have been installed. */
     private final AtomicLong installs = new AtomicLong();
     /** What follows is used by what the mailbox does, one thing at a time. */
@@ -169,6 +170,11 @@ public final class Participation implements CopyEvents {
         return isResuming;
     }
 
+    /** Whether a full copy has arrived, and is being loaded and written. */
+    boolean isInstalling() {
+        return isInstalling;
+    }
+
     RoleWatch watch() {
         return watch;
     }
@@ -212,6 +218,7 @@ public final class Participation implements CopyEvents {
     @Override
     public void installed(Position at) {
         disqualification = null;
+        isInstalling = false;
         installs.incrementAndGet();
         post(() -> {
             step(new Event.Installed(at));
@@ -222,6 +229,7 @@ public final class Participation implements CopyEvents {
 
     @Override
     public void failed(String reason) {
+        isInstalling = false;
         tell(new Event.Failed(reason));
     }
 
@@ -450,7 +458,10 @@ public final class Participation implements CopyEvents {
             case Effect.Append(var entries) -> copy.append(entries);
             case Effect.AppendFork(Epoch epoch, Position parent, String reason) -> copy.appendFork(epoch, parent, reason);
             case Effect.Cut(Position end, boolean losesWrites) -> copy.cut(end, losesWrites);
-            case Effect.Install(Position at, Object contents, boolean losesWrites) -> copy.install(at, (LocalCopy.Contents) contents, losesWrites);
+            case Effect.Install(Position at, Object contents, boolean losesWrites) -> {
+                isInstalling = true;
+                copy.install(at, (LocalCopy.Contents) contents, losesWrites);
+            }
             case Effect.Release(long index) -> copy.release(index);
             case Effect.Seek(SortedSet<String> remotes) -> post.seek(this, remotes);
             case Effect.ReadRegister() -> register.read(answerTo(nowMs()));

@@ -407,7 +407,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** An operator's request ends with its command, because a later source may have other data than the one that was meant. */
     private RequestOutcome lapse(Participation participation, RequestOutcome outcome) {
         RoleStatus status = participation.roleStatus();
-        if (copies.from(participation.database()) != null) {
+        if (copies.from(participation.database()) != null || participation.isInstalling()) {
             overdue.add(participation.database());
             return outcome;
         }

@@ -69,7 +69,8 @@ class FullSourceTest {
 
     /** Rows of one generation are equal but for the mark, and other generations have nothing in common. Open vSwitch hashes a UUID's first digits. */
     private Path writeSource(int generation, int count, String mark) throws IOException {
-        String rows = IntStream.range(0, count).mapToObj(k -> "\"%s\":{\"k\":%d,\"mark\":\"%s\",\"text\":\"%s\"}".formatted(new UUID((long) k << 32, generation), k,
+        String rows = IntStream.range(0, count).mapToObj(k -> "\"%s\":{\"k\":%d,\"mark\":\"%s\",\"text\":\"%s\"}".formatted(
+                new UUID((long) k << 32, generation), k,
                 k == 0 || k == count - 1 ? mark : "", "%d%09d".formatted(generation, k).repeat(TEXT_CHARS / 10))).collect(Collectors.joining(","));
         return Files.writeString(directory.resolve("source.db"), DatabaseFile.record(SCHEMA) + DatabaseFile.record("{\"T\":{" + rows + "}}"));
     }

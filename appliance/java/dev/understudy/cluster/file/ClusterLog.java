@@ -33,6 +33,8 @@ public final class ClusterLog {
      */
     public record Line(long number, long term, long index, UuidAtom id, ClusterData.Spans data, SortedMap<UuidAtom, String> servers, long electionTimerMs) {}
 
+    private record Parsed(ClusterRecord record, RecordOutline text) {}
+
     private ClusterLog() {}
 
     /**
@@ -47,7 +49,8 @@ public final class ClusterLog {
         log.readHeader(file);
         try {
             for (long number = 1; file.next(); number++) {
-                log.add(number, ClusterReader.outline(file));
+                Parsed parsed = file.parse(ClusterReader::seekTransaction, text -> new Parsed(ClusterReader.record(text.reader()), text));
+                log.add(number, parsed.record, parsed.text);
             }
         } catch (OvsdbException e) {
             log.failure = e;
@@ -69,8 +72,7 @@ public final class ClusterLog {
         }
     }
 
-    private void add(long number, RecordOutline text) {
-        ClusterRecord record = ClusterReader.record(text.reader());
+    private void add(long number, ClusterRecord record, RecordOutline text) {
         vote = vote.after(record);
         hasRun |= !(record instanceof ClusterRecord.Entry entry) || entry.data() != null || entry.electionTimerMs() == 0;
         if (record instanceof ClusterRecord.Entry entry) {

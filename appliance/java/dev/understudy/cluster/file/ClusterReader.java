@@ -37,7 +37,7 @@ public final class ClusterReader {
         return file.outline(ClusterReader::seekTransaction);
     }
 
-    private static boolean seekTransaction(JsonReader reader) {
+    static boolean seekTransaction(JsonReader reader) {
         for (reader.beginObject(); reader.nextMember(); reader.skipValue()) {
             if (reader.name().equals("prev_data") || reader.name().equals("data")) {
                 reader.beginArray();

@@ -33,7 +33,7 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
     /** A message to the leader that is longer takes no further transaction. */
     private static final int MESSAGE_BYTES = 512 << 10;
     /** A longer request travels alone, and only when both servers have room for it. */
-    static final int LONG_BYTES = 128 << 10;
+    private static final int LONG_BYTES = 128 << 10;
     /** A message exists so many times while it is encoded, escaped and sent. */
     private static final int MESSAGE_COPIES = 4;
     /** Enough for what usually surrounds a request in a message. */

@@ -9,7 +9,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.store.disk.IoErrors;
 import dev.understudy.store.disk.LocalDisk;
-import dev.understudy.store.disk.LogFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,8 @@ public final class RecordFile implements AutoCloseable {
     /** The text of the current record, once it was asked for. */
     private JsonReader text;
     private int start;
+    /** Null until {@link #read} needs it. */
+    private FileWindow spans;
 
     private RecordFile(FileChannel channel, RecordReader records) {
         this.channel = channel;
@@ -197,6 +200,27 @@ public final class RecordFile implements AutoCloseable {
         return outline != null ? outline : new RecordOutline(text(), start, records.end() - records.header().length(), null);
     }
 
+    /**
+     * Parses the {@link #outline}, and saves the pass that checks its form.
+     *
+     * @param parser must read a whole object, and leave the reader behind it
+     */
+    public <T> T parse(Predicate<JsonReader> seek, Function<RecordOutline, T> parser) {
+        if (records.isLarge()) {
+            return parser.apply(outline(seek));
+        }
+        JsonReader whole = records.whole();
+        try {
+            T parsed = parser.apply(new RecordOutline(whole, whole.position(), records.end() - records.header().length(), null));
+            whole.expectEnd();
+            return parsed;
+        } catch (JsonException | OvsdbException e) {
+            // A fault in the form is reported first.
+            text();
+            throw e;
+        }
+    }
+
     /** Null if the record has to be read as a whole, which also finds the right words for an error. */
     private RecordOutline outlineLarge(Predicate<JsonReader> seek) {
         records.skip();
@@ -219,10 +243,16 @@ public final class RecordFile implements AutoCloseable {
         }
     }
 
-    /** Reads a part of the file again. No hash is checked. */
+    /** Reads a part of the file again. No hash is checked. Parts in ascending order take few system calls. */
     public byte[] read(FileSpan span) {
         try {
-            return LogFile.read(channel, span.offset(), Math.toIntExact(span.lengthBytes()));
+            int length = Math.toIntExact(span.lengthBytes());
+            spans = spans == null ? new FileWindow(channel, records.fileSize()) : spans;
+            spans.seek(span.offset());
+            if (spans.fill(length) < length) {
+                throw new EOFException("End of file");
+            }
+            return Arrays.copyOfRange(spans.bytes(), spans.position(), spans.position() + length);
         } catch (IOException e) {
             throw records.readError(e);
         }

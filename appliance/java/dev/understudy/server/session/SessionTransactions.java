@@ -1,12 +1,14 @@
 package dev.understudy.server.session;
 
 import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.ClientIdentity;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.monitor.PinnedSnapshots;
+import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
@@ -95,11 +97,22 @@ final class SessionTransactions implements PendingTransaction.Client {
         }
         order.add(place);
         count.incrementAndGet();
+        boolean isRefused = request.workBytes() > 0 && isWriterOverloaded(transaction.heldBytes());
         connection.account().add(Use.REQUESTS, transaction.heldBytes());
         window.enter(place);
         forwarded.submitted(transaction);
-        database.model().transact(transaction, session.loop());
+        if (isRefused) {
+            transaction.refuse(new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the server has too little memory for more long transactions; retry later"));
+        } else {
+            database.model().transact(transaction, session.loop());
+        }
         return true;
+    }
+
+    /** Disconnecting clients would not help then, because their requests stay in memory until the writer comes to them. */
+    private boolean isWriterOverloaded(long neededBytes) {
+        MemoryBudget budget = connection.account().budget();
+        return budget.freeBytes() < neededBytes && budget.bytes(Use.UNCOMMITTED) > budget.partBytes();
     }
 
     /** Takes a transaction out of those that are not answered. Returns its place, or null if it was not among them. */
@@ -415,7 +428,8 @@ final class SessionTransactions implements PendingTransaction.Client {
     /** The writer may be busy for long, on a follower with the leader's writes, while the client reconnects and sends the same again. */
     private void chargeUntilWithdrawn(PendingTransaction transaction) {
         Account orphan = connection.account().budget().open();
-        orphan.add(Use.UNCOMMITTED, transaction.heldBytes());
+        // The collector rounds a long array up to whole regions, which can double it.
+        orphan.add(Use.UNCOMMITTED, 2 * transaction.heldBytes());
         transaction.database().model().execution().executeBehind(transaction, orphan::close, session.loop());
     }
 }

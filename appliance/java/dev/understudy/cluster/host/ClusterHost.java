@@ -36,6 +36,7 @@ import dev.understudy.serve.role.MemberCondition;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.OldContents;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.disk.FilePaths;
@@ -301,7 +302,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     public void restored(Path path, long term, long index) throws IOException {
         MemberLogFile log = file.log();
         try (Reservation room = writer.budget().reserve("the snapshot")) {
-            Predecessor predecessor = isLoaded ? new Predecessor(contents(), room, this::dropContents) : Predecessor.NONE;
+            Predecessor predecessor = isLoaded ? predecessor(contents(), room) : Predecessor.NONE;
             DatabaseSchema schema = isLoaded ? served().schema() : null;
             LoggedDatabase next = log.load(uuids, schema, predecessor);
             isLoaded = true;
@@ -318,6 +319,14 @@ final class ClusterHost implements LogListener, AutoCloseable {
             }
         }
         writer.run(() -> termPassed(index));
+    }
+
+    private Predecessor predecessor(DatabaseSnapshot contents, Reservation room) {
+        OldContents old = new OldContents(contents);
+        return new Predecessor(contents, room, () -> {
+            dropContents();
+            old.awaitCollection();
+        });
     }
 
     /** Waits for the writer, which has then applied all entries that were delivered. */

@@ -9,8 +9,10 @@ import java.util.function.Consumer;
 
 /** The tables of one database. Used by its writer only; others read a {@link #snapshot}. */
 public final class Database {
+    /** Remembered values may have left the database, and are not charged. This keeps them below 3% of a small heap. */
+    private static final int HEAP_BYTES_PER_INTERNED_VALUE = 3 << 10;
     /** How many distinct values are remembered in order to share them. */
-    private static final int INTERNED_VALUES = 1 << 16;
+    private static final int INTERNED_VALUES = Integer.highestOneBit(Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_INTERNED_VALUE, 1, 1 << 16));
 
     private final DatabaseSchema schema;
     private final Table[] tables;

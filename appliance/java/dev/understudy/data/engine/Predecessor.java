@@ -61,18 +61,23 @@ public final class Predecessor {
         if (this == NONE) {
             return row;
         }
+        Row shared = shareUncharged(table, row);
+        // No frame of this thread refers to the old contents here, where they may be dropped.
+        charge(Footprint.slotBytes(table));
+        return shared;
+    }
+
+    private Row shareUncharged(TableSchema table, Row row) {
         OldTable candidates = old == null ? null : oldTable(table);
         Row before = candidates == null ? null : candidates.find(row);
         Row shared = before == null ? row : DatabaseReplacement.share(before, row);
-        long bytes = Footprint.slotBytes(table);
         if (before == null) {
-            bytes += CHANGE_BYTES + footprint.measure(row);
+            unchargedBytes += CHANGE_BYTES + footprint.measure(row);
         } else if (shared != before) {
-            bytes += CHANGE_BYTES + difference(before, shared).addedBytes();
+            unchargedBytes += CHANGE_BYTES + difference(before, shared).addedBytes();
         } else if (!candidates.hasSameColumns) {
-            bytes += row.ownBytes();
+            unchargedBytes += row.ownBytes();
         }
-        charge(bytes);
         return shared;
     }
 

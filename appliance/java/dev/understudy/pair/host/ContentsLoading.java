@@ -10,6 +10,7 @@ import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.Predecessor;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.ChangeDigest;
+import dev.understudy.serve.transact.OldContents;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.record.Position;
@@ -38,12 +39,20 @@ final class ContentsLoading implements AutoCloseable {
 
     /** Waits for the writer. After an exception the served contents may have been dropped. */
     Database load(Function<Predecessor, Database> source) {
-        Predecessor predecessor = new Predecessor(served(), reservation, () -> host.dropContents().join());
+        Predecessor predecessor = predecessor(served());
         contents = source.apply(predecessor);
         if (!predecessor.isDropped() && contents.schema() == host.served().schema()) {
             compare();
         }
         return contents;
+    }
+
+    private Predecessor predecessor(DatabaseSnapshot served) {
+        OldContents old = new OldContents(served);
+        return new Predecessor(served, reservation, () -> {
+            host.dropContents().join();
+            old.awaitCollection();
+        });
     }
 
     private DatabaseSnapshot served() {

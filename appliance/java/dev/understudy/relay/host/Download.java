@@ -12,6 +12,7 @@ import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.PartwiseStaging;
 import dev.understudy.relay.replication.Staging;
 import dev.understudy.relay.replication.TableUpdates;
+import dev.understudy.serve.transact.OldContents;
 import dev.understudy.serve.transact.RandomUuids;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,6 +35,7 @@ final class Download {
     // Used by the steps.
     private PartwiseStaging staging;
     private Predecessor predecessor;
+    private OldContents old;
     private boolean isDropped;
 
     /** The contents would not fit into the heap even without the old ones. */
@@ -53,6 +55,7 @@ final class Download {
         this.reservation = budget.reserve("the download of " + schema.name());
         this.last = previous;
         then(() -> local.snapshot().thenAcceptAsync(served -> {
+            old = new OldContents(served);
             predecessor = new Predecessor(served, reservation, () -> { }); // The step that notices it makes room.
             staging = new PartwiseStaging(schema, new RandomUuids(), predecessor);
             staging.keep(served, terms);
@@ -75,7 +78,7 @@ final class Download {
                 return DONE;
             }
             isDropped = true;
-            return local.drop();
+            return local.drop().thenRunAsync(old::awaitCollection, task -> Thread.ofPlatform().daemon().name("old-contents").start(task));
         });
     }
 
@@ -101,6 +104,7 @@ final class Download {
         return last.exceptionally(_ -> null).thenCompose(_ -> {
             staging = null;
             predecessor = null;
+            old = null;
             reservation.close();
             return local.settle();
         }).exceptionally(_ -> null);

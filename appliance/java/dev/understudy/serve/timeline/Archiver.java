@@ -394,7 +394,7 @@ public final class Archiver implements AutoCloseable {
         snapshot = CompletableFuture.runAsync(() -> {
             try {
                 snapshotProgressMs.set(nowMs());
-                pending.write(new Pace(() -> noteProgress(snapshotProgressMs, isClosed || failure != null
+                pending.write(new Pace(() -> noteProgress(snapshotProgressMs, isClosed || failure != null || database.isReleased()
                         || oldRows.bytes() > oldRows.budget().windowBytes())));
                 snapshotFailure = null;
             } catch (IOException | RuntimeException e) {

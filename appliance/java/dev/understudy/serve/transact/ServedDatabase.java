@@ -99,6 +99,11 @@ public final class ServedDatabase implements CommitListener {
         monitors.close();
     }
 
+    /** Whether it is no longer served. Background work that still reads a snapshot must hurry then, because other contents may need the memory. */
+    public boolean isReleased() {
+        return account.isClosed();
+    }
+
     /**
      * Frees the rows for good, and cancels all further transactions. The model must report that it is not available unless its execution
      * {@linkplain Execution#hasContents has contents}. Call on the writer, with nothing half done or held, and end the monitors next.

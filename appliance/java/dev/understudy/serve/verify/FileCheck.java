@@ -93,14 +93,14 @@ final class FileCheck {
     }
 
     private FileRows file(Moment moment) {
-        return new FileRows(moment.contents().schema(), moment.records(), limitBytes, pace);
+        return new FileRows(moment.contents().schema(), moment.records(), limitBytes, pace.orUrgent(database::isReleased));
     }
 
     private Expected expected() throws UncheckableException {
         Moment moment = moment();
         long startBytes = database.history().head().totalBytes();
         // The snapshot keeps the rows in memory that are overwritten meanwhile.
-        Pace scan = pace.orUrgent(() -> database.history().head().totalBytes() - startBytes > LiveDigest.BACKLOG_LIMIT_BYTES);
+        Pace scan = pace.orUrgent(() -> database.isReleased() || database.history().head().totalBytes() - startBytes > LiveDigest.BACKLOG_LIMIT_BYTES);
         return new Expected(Buckets.scan(new PastRows(moment.contents(), List.of(), scan), scan).sums(), file(moment));
     }
 

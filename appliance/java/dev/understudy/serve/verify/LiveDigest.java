@@ -62,7 +62,7 @@ final class LiveDigest {
         HistorySnapshot moment = database.model().isAvailable() ? database.awaitMoment(MOMENT_LIMIT_MS) : null;
         if (moment != null) {
             HistoryCursor from = new HistoryCursor(database.history(), moment.commit());
-            Pace pace = new Pace(() -> isUrgent.getAsBoolean() || from.pinnedBytes() > BACKLOG_LIMIT_BYTES);
+            Pace pace = new Pace(() -> isUrgent.getAsBoolean() || database.isReleased() || from.pinnedBytes() > BACKLOG_LIMIT_BYTES);
             restart(Buckets.scan(new PastRows(moment.snapshot(), List.of(), pace), pace), from, moment.commit().lastPersistentId());
         }
     }

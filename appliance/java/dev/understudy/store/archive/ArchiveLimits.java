@@ -8,8 +8,10 @@ public record ArchiveLimits(long ageMs, long sizeBytes) {
     /** Less would not hold two segments. */
     public static final long SIZE_MIN_BYTES = 64 << 10;
 
+    /** The open segment stays in memory and is not charged, so it is shorter in a small heap. */
+    private static final int HEAP_SEGMENTS = 96;
     /** A search for one row reads whole segments, and compression gains little from larger ones. */
-    private static final long SEGMENT_LIMIT_BYTES = 2 << 20;
+    static final long SEGMENT_LIMIT_BYTES = Math.min(2 << 20, Runtime.getRuntime().maxMemory() / HEAP_SEGMENTS);
     private static final long SEGMENT_LIMIT_MS = TimeUnit.HOURS.toMillis(1);
     private static final long SNAPSHOT_PERIOD_MS = TimeUnit.DAYS.toMillis(1);
     /** Snapshots are this many times their own size apart, so a restore reads at most as much again as the snapshot, unless it is after the last one. */

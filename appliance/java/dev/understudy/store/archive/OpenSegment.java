@@ -22,7 +22,7 @@ import java.util.List;
  * Each write ends with a {@link SummaryLine} that holds the CRC of the lines before it, and only such lines count.
  */
 final class OpenSegment implements Closeable {
-    private static final int REUSE_LIMIT_BYTES = 3 << 20;
+    private static final long REUSE_LIMIT_BYTES = ArchiveLimits.SEGMENT_LIMIT_BYTES * 3 / 2;
 
     private final ArchiveFiles files;
     private final DatabaseSchema schema;

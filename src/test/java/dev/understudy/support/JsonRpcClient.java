@@ -38,6 +38,7 @@ public final class JsonRpcClient implements AutoCloseable {
     private final LinkedBlockingQueue<JsonNode> inbox = new LinkedBlockingQueue<>();
     private final ArrayDeque<JsonNode> notifications = new ArrayDeque<>();
     private final ArrayDeque<JsonNode> replies = new ArrayDeque<>();
+    private Duration replyLimit = LIMIT;
     private boolean ended;
     private int lastId;
 
@@ -68,6 +69,12 @@ public final class JsonRpcClient implements AutoCloseable {
     private static JsonRpcClient over(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         return new JsonRpcClient(socket, socket.getInputStream(), socket.getOutputStream());
+    }
+
+    /** Waits so many times as long for replies. */
+    JsonRpcClient slowerBy(int factor) {
+        replyLimit = LIMIT.multipliedBy(factor);
+        return this;
     }
 
     private void read(InputStream in) {
@@ -144,7 +151,7 @@ public final class JsonRpcClient implements AutoCloseable {
     public Reply reply(JsonNode id) {
         Reply reply = replyUnlessClosed(id);
         if (reply == null) {
-            throw new AssertionError((ended ? "connection closed" : "nothing within " + LIMIT)
+            throw new AssertionError((ended ? "connection closed" : "nothing within " + replyLimit)
                     + " while waiting for reply " + id);
         }
         return reply;
@@ -159,7 +166,7 @@ public final class JsonRpcClient implements AutoCloseable {
                 return replyOf(message);
             }
         }
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + replyLimit.toNanos();
         while (true) {
             JsonNode message = next(Duration.ofNanos(deadline - System.nanoTime()));
             if (message == null) {

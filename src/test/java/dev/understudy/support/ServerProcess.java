@@ -31,6 +31,7 @@ public final class ServerProcess implements AutoCloseable {
     private final List<String> options;
     private final String jvmOptions;
     private final Map<String, String> environment;
+    private final int slowness;
     private Process process;
 
     private ServerProcess(Plan plan) {
@@ -42,6 +43,7 @@ public final class ServerProcess implements AutoCloseable {
         options = List.copyOf(plan.options);
         jvmOptions = plan.jvmOptions;
         environment = plan.environment;
+        slowness = plan.slowness;
     }
 
     /** What to start; {@link #start} makes the process. */
@@ -59,6 +61,7 @@ public final class ServerProcess implements AutoCloseable {
         private final List<String> options = new ArrayList<>();
         private String jvmOptions = "";
         private Map<String, String> environment = Map.of();
+        private int slowness = 1;
 
         private Plan(ServerKind kind, Path directory) {
             this.kind = kind;
@@ -103,6 +106,12 @@ public final class ServerProcess implements AutoCloseable {
             return this;
         }
 
+        /** Multiplies the time limits for starting, stopping and replying, for a server with much data. */
+        public Plan slowerBy(int factor) {
+            slowness = factor;
+            return this;
+        }
+
         /** Starts the server and waits until it answers. */
         public ServerProcess start() {
             ServerProcess server = new ServerProcess(this);
@@ -143,7 +152,7 @@ public final class ServerProcess implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         try {
-            Waiting.until(START_LIMIT, this::answersOrEnded, () -> "start of " + command() + "\n" + tail());
+            Waiting.until(START_LIMIT.multipliedBy(slowness), this::answersOrEnded, () -> "start of " + command() + "\n" + tail());
         } catch (AssertionError e) {
             process.destroyForcibly();
             throw e;
@@ -225,7 +234,7 @@ public final class ServerProcess implements AutoCloseable {
 
     public JsonRpcClient connect() {
         try {
-            return JsonRpcClient.connect(socket());
+            return JsonRpcClient.connect(socket()).slowerBy(slowness);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -255,9 +264,9 @@ public final class ServerProcess implements AutoCloseable {
 
     private void awaitEnd() {
         try {
-            if (!process.waitFor(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(STOP_LIMIT.toMillis() * slowness, TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
-                throw new AssertionError("did not end within " + STOP_LIMIT + ": " + command() + "\n" + tail());
+                throw new AssertionError("did not end within " + STOP_LIMIT.multipliedBy(slowness) + ": " + command() + "\n" + tail());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -303,7 +312,7 @@ public final class ServerProcess implements AutoCloseable {
         if (process != null && process.isAlive()) {
             process.destroy();
             try {
-                if (!process.waitFor(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!process.waitFor(STOP_LIMIT.toMillis() * slowness, TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
                 }
             } catch (InterruptedException e) {

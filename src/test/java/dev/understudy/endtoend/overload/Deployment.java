@@ -36,6 +36,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** The servers, connections and threads of one test. It ends them after the test, and prints the servers' logs if the test failed. */
 final class Deployment implements AfterEachCallback {
     static final Duration LIMIT = Duration.ofSeconds(90);
+    /** The longest that is allowed, so that no pause causes an election. */
+    static final int NO_ELECTION_TIMER_MS = 600_000;
     /** Long enough that a busy machine alone causes no election. */
     private static final int ELECTION_TIMER_MS = 5_000;
 
@@ -46,11 +48,17 @@ final class Deployment implements AfterEachCallback {
     private Witness witness;
     private Path directory;
     private int heapMib;
+    private int electionTimerMs = ELECTION_TIMER_MS;
 
     enum Kind { STANDALONE, ARCHIVING, PAIR, UNEQUAL_PAIR, FORWARDING_PAIR, PAIR_WITH_WITNESS, CLUSTER, RELAY }
 
     interface Task {
         void run() throws Exception;
+    }
+
+    /** Keeps a cluster's first leader. Call before {@link #start}. */
+    void preventElections() {
+        electionTimerMs = NO_ELECTION_TIMER_MS;
     }
 
     /** Starts servers with copies of a database, and waits until all serve it. */
@@ -115,7 +123,7 @@ final class Deployment implements AfterEachCallback {
         for (String name : List.of("a", "b", "c")) {
             String file = directory.resolve(name + ".db").toString();
             Program.of(ServerKind.OURS.tool()).with(servers.isEmpty()
-                    ? List.of("--election-timer=" + ELECTION_TIMER_MS, "create-cluster", file, contents.toString(), first)
+                    ? List.of("--election-timer=" + electionTimerMs, "create-cluster", file, contents.toString(), first)
                     : List.of("join-cluster", file, "db", "tcp:127.0.0.1:" + Ports.free(), first)).output();
             add(name, file);
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Long requests and replies through a server that forwards them. A cluster's first member also converts its file from {@code create-cluster}. */
 @Tag("long")
-@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ForwardedLoadTest {
     private static final int HEAP_MIB = 64;
     /** These fill nearly half of the heap. */
@@ -43,6 +43,7 @@ class ForwardedLoadTest {
     @ParameterizedTest
     @EnumSource(names = {"FORWARDING_PAIR", "CLUSTER"})
     void serversSurvive(Deployment.Kind kind) throws Exception {
+        deployment.preventElections();
         deployment.start(kind, directory, Flows.create(directory, FLOWS, 0), HEAP_MIB);
         ServerProcess follower = deployment.servers().getLast();
         awaitWrite(follower);

@@ -13,6 +13,7 @@ import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Servers;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -253,7 +254,7 @@ final class FullOperations {
         try (JsonRpcClient client = servers.entry().connect()) {
             client.sendText(("{'id':1,'method':'transact','params':" + Switches.params(operations) + "}").replace('\'', '"'));
             reply = client.replyUnlessClosed(Json.of("1"));
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             reply = null;
         }
         if (reply == null) {

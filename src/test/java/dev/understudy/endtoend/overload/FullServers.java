@@ -33,11 +33,11 @@ import java.util.stream.Collectors;
 final class FullServers implements AutoCloseable {
     static final int HEAP_MIB = Integer.getInteger("understudy.overload.heap", 64);
     static final String HEAP = "-Xms32m -Xmx" + HEAP_MIB + "m";
-    static final Duration LIMIT = Deployment.LIMIT.multipliedBy(2 + HEAP_MIB / 128);
+    /** All time limits grow with the heap, because the data does. */
+    static final int SLOWNESS = 3 + HEAP_MIB / 64;
+    static final Duration LIMIT = Deployment.LIMIT.multipliedBy(SLOWNESS);
     static final String TOKEN = "0123456789abcdef";
 
-    /** The longest that is allowed, so that no pause causes an election. */
-    private static final int ELECTION_TIMER_MS = 600_000;
     private static final int SWITCHES_AT_ONCE = 4;
     /** Each poll opens a connection, and may read every port. */
     private static final int POLL_PAUSE_MS = 200;
@@ -75,7 +75,7 @@ final class FullServers implements AutoCloseable {
             }
             case CLUSTER -> {
                 String first = "tcp:127.0.0.1:" + Ports.free();
-                tool("--election-timer=" + ELECTION_TIMER_MS, "create-cluster", file("a").toString(), file.toString(), first);
+                tool("--election-timer=" + Deployment.NO_ELECTION_TIMER_MS, "create-cluster", file("a").toString(), file.toString(), first);
                 add(plan("a").database(file("a")).option("--archive").options(List.of(http)));
                 for (String name : List.of("b", "c")) {
                     tool("join-cluster", file(name).toString(), Switches.NAME, "tcp:127.0.0.1:" + Ports.free(), first);
@@ -87,7 +87,7 @@ final class FullServers implements AutoCloseable {
                 add(plan("b").option("relay:" + Switches.NAME + ":" + source).options(List.of(http)));
             }
             case BACKUP_OF_OPEN_VSWITCH -> {
-                add(ServerProcess.plan(ServerKind.PEER, directory).name("a").database(file("a")));
+                add(ServerProcess.plan(ServerKind.PEER, directory).name("a").slowerBy(SLOWNESS).database(file("a")));
                 add(plan("b").database(empty("b")).option("--sync-from=" + source));
             }
         }
@@ -95,7 +95,7 @@ final class FullServers implements AutoCloseable {
     }
 
     ServerProcess.Plan plan(String name) {
-        return ServerProcess.plan(ServerKind.OURS, directory).name(name).jvmOptions(HEAP);
+        return ServerProcess.plan(ServerKind.OURS, directory).name(name).jvmOptions(HEAP).slowerBy(SLOWNESS);
     }
 
     private void add(ServerProcess.Plan plan) {

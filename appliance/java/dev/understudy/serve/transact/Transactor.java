@@ -22,7 +22,7 @@ import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.store.record.HistoryEntry;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -48,7 +48,7 @@ public final class Transactor {
     private final Consumer<PendingTransaction> retry;
 
     private final ReleaseGate gate;
-    private final List<Runnable> afterBatch = new ArrayList<>();
+    private final ArrayDeque<Runnable> afterBatch = new ArrayDeque<>();
     private final WaitingTransactions waiting;
     private final Admission admission;
     /** Who decides on what may change something, or null when that is decided here. */
@@ -137,6 +137,12 @@ public final class Transactor {
         batchIsOver = true;
     }
 
+    /** Ends the batch, and starts a read before the actions that wait for that. One of them may be a conversion, which takes the rows away. */
+    private void endBatchWithRead(Runnable start) {
+        afterBatch.addFirst(start);
+        batchIsOver = true;
+    }
+
     /** From now on others decide on what may change something; or this server, if null. With nothing half done. */
     public void decideElsewhere(Execution.Elsewhere others) {
         if (elsewhere != others) {
@@ -158,7 +164,7 @@ public final class Transactor {
             afterBatch(() -> transaction.refuse(new OvsdbException(ErrorTag.TIMED_OUT, "the reservation for this change has ended")));
             return true;
         } else if (!gate.isEmpty() && admission.readsPast(transaction, means.nowMs())) {
-            endBatchWith(() -> read(transaction));
+            endBatchWithRead(() -> read(transaction));
             return true;
         }
         return executeGuarded(transaction, mayTakeLong);
@@ -198,7 +204,7 @@ public final class Transactor {
                 if (OperationSurvey.onlyReads(transaction.params())) {
                     waiting.remove(transaction);
                     // The batch ends here, or the snapshot would have later writes of the same client.
-                    endBatchWith(() -> readInTurn(transaction));
+                    endBatchWithRead(() -> readInTurn(transaction));
                 } else if (effort == ON_LOOP || means.budget().dropCaches()) {
                     return mayTakeLong && executeGuarded(transaction, true);
                 } else {
@@ -378,10 +384,9 @@ public final class Transactor {
         try {
             finishBatches();
         } finally {
-            for (int i = 0; i < afterBatch.size(); i++) {
-                Writer.guarded(afterBatch.get(i));
+            while (!afterBatch.isEmpty()) {
+                Writer.guarded(afterBatch.remove());
             }
-            afterBatch.clear();
             batchIsOver = false;
             batch.shrink();
         }

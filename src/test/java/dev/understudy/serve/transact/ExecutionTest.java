@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.base.memory.Use;
+import dev.understudy.data.engine.Conversion;
+import dev.understudy.data.engine.Database;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import java.util.List;
@@ -320,6 +322,18 @@ class ExecutionTest {
         theatre.submit("{'op':'select','table':'a','where':[],'columns':['k']}");
         theatre.submit("{'op':'delete','table':'a','where':[]}");
         assertTrue(theatre.run().getLast().contains("{'k':299}"));
+    }
+
+    @Test
+    void aLongReadInTheBatchOfAConversionIsAnswered() {
+        Database database = theatre.model.execution().transactor().database();
+        insertRows(300);
+        theatre.succeed(_ -> Conversion.prepare(database, database.schema()).apply());
+        theatre.submit("{'op':'select','table':'a','where':[['k','==',7]],'columns':['k']},{'op':'select','table':'a','where':[],'columns':['k']}");
+        List<String> told = theatre.run();
+        assertEquals(1, told.size());
+        assertTrue(told.getFirst().contains("[{'rows':[{'k':7}]},") && told.getFirst().contains("{'k':299}"), told::toString);
+        theatre.successor().close();
     }
 
     @Test

@@ -204,12 +204,15 @@ final class SessionMonitors {
         if (stale == null || !watchesServer() || connection.isUnix()) {
             return false;
         }
-        String reason = "this backup of " + stale.name() + " has no active server, so its data may be out of date";
+        sendAway("this backup of " + stale.name() + " has no active server, so its data may be out of date");
+        return true;
+    }
+
+    private void sendAway(String reason) {
         if (SENT_AWAY.allows(LOG, Level.INFO)) {
             LOG.info("{}: disconnecting ({})", session.name(), reason);
         }
         connection.close(CloseReason.local(reason));
-        return true;
     }
 
     /** A client that has seen more than this server would be sent everything, in an older state than its own. */
@@ -222,12 +225,26 @@ final class SessionMonitors {
             connection.executeIn(CATCH_UP_POLL_MS, () -> output.onLoop(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
             return;
         }
-        watch.database.withMoment(moment -> {
+        withMoment(watch, moment -> {
             if (watch.monitor.beginMayTakeLong() || !watch.monitor.isSmall(moment)) {
                 output.offLoop(watch.database.monitors().pinnedHistory().pin(connection.account()), () -> begin(request, watch, moment));
             } else {
                 output.onLoop(() -> begin(request, watch, moment));
             }
+        });
+    }
+
+    /** As {@link ServedDatabase#withMoment}. If the contents were dropped since the request, the snapshot is empty, so the client must connect again. */
+    private void withMoment(Watch watch, Consumer<HistorySnapshot> reader) {
+        watch.database.withMoment(moment -> {
+            if (watch.database.model().execution().hasContents()) {
+                reader.accept(moment);
+                return;
+            }
+            output.onLoop(() -> {
+                sendAway("database " + watch.database.name() + " has new contents");
+                abandon(watch);
+            });
         }, session.loop());
     }
 
@@ -367,7 +384,7 @@ final class SessionMonitors {
     }
 
     private void switchAtMoment(JsonRpcMessage request, Watch watch, ConditionSwitch conditions) {
-        watch.database.withMoment(moment -> output.onLoop(() -> run(request, watch, conditions, moment)), session.loop());
+        withMoment(watch, moment -> output.onLoop(() -> run(request, watch, conditions, moment)));
     }
 
     private void run(JsonRpcMessage request, Watch watch, ConditionSwitch conditions, HistorySnapshot moment) {

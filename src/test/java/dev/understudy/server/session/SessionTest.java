@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.data.engine.Database;
+import dev.understudy.serve.transact.Execution;
+import dev.understudy.serve.transact.RandomUuids;
+import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.server.assembly.TestServer;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -238,6 +242,27 @@ class SessionTest {
                 client.call("monitor_cond_change", Json.of("[4,3,{'a':[{'where':[['k','==',500]]}]}]")).expectResult();
                 client.transact("['T'," + insert(3) + "," + insert(4) + "," + insert(77) + "," + insert(500) + "]");
                 assertEquals(List.of(3, 77), client.takeNotifications().stream().map(message -> message.get("params").get(0).asInt()).sorted().toList());
+            }
+        }
+    }
+
+    @Test
+    void aMonitorThatIsOvertakenByNewContentsIsNotToldThatThereAreNoRows() {
+        try (TestServer server = TestServer.start(directory, 1)) {
+            server.serve("T", TestServer.SCHEMA);
+            ServedDatabase database = server.served("T");
+            Execution execution = database.model().execution();
+            try (JsonRpcClient client = server.connect()) {
+                client.transact("['T'," + insert(1) + "]");
+                CompletableFuture<Void> busy = new CompletableFuture<>();
+                execution.executeLong(() -> {
+                    busy.complete(null);
+                    Waiting.until("the monitor waits for the writer", () -> execution.queues().getFirst().depth() > 0);
+                    database.dropContents(new Database(database.schema(), new RandomUuids()));
+                });
+                busy.join();
+                JsonRpcClient.Reply reply = client.replyUnlessClosed(client.request("monitor", Json.of("['T',0,{'a':{}}]")));
+                assertTrue(reply == null || reply.result() == null || !reply.result().isObject(), () -> "the client was told " + reply);
             }
         }
     }

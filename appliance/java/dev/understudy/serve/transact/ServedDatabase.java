@@ -80,6 +80,10 @@ public final class ServedDatabase implements CommitListener {
         return monitors;
     }
 
+    public MemoryBudget budget() {
+        return account.budget();
+    }
+
     /** The memory that its rows take. */
     public long dataBytes() {
         return dataBytes;

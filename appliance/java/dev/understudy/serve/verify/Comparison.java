@@ -99,7 +99,16 @@ record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
     /** Null if they could not be compared. */
     private static Comparison compareRows(String server, Copies.Channel channel, LiveDigest digest) {
         LiveDigest.State own = digest.state();
-        DigestMessage answer = own == null ? DigestMessage.NOT_READY : ask(channel, DigestMessage.question(own.mark(), true, own.sums()), ROWS_LIMIT_SECONDS);
+        if (own == null) {
+            return null;
+        }
+        try (SnapshotCharge _ = new SnapshotCharge(digest.database(), own.contents())) {
+            return compareRows(server, channel, digest, own);
+        }
+    }
+
+    private static Comparison compareRows(String server, Copies.Channel channel, LiveDigest digest, LiveDigest.State own) {
+        DigestMessage answer = ask(channel, DigestMessage.question(own.mark(), true, own.sums()), ROWS_LIMIT_SECONDS);
         if (answer.differing() == null || answer.totalThere() == null) {
             return null;
         } else if (answer.differing().isEmpty()) {

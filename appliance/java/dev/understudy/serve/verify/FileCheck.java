@@ -101,7 +101,9 @@ final class FileCheck {
         long startBytes = database.history().head().totalBytes();
         // The snapshot keeps the rows in memory that are overwritten meanwhile.
         Pace scan = pace.orUrgent(() -> database.isReleased() || database.history().head().totalBytes() - startBytes > LiveDigest.BACKLOG_LIMIT_BYTES);
-        return new Expected(Buckets.scan(new PastRows(moment.contents(), List.of(), scan), scan).sums(), file(moment));
+        try (SnapshotCharge _ = new SnapshotCharge(database, moment.contents())) {
+            return new Expected(Buckets.scan(new PastRows(moment.contents(), List.of(), scan), scan).sums(), file(moment));
+        }
     }
 
     private Result compareDigests(int from) throws IOException, UncheckableException {
@@ -119,6 +121,12 @@ final class FileCheck {
 
     private Check compareRows(int[] different) throws IOException, UncheckableException {
         Moment moment = moment();
+        try (SnapshotCharge _ = new SnapshotCharge(database, moment.contents())) {
+            return compareRows(different, moment);
+        }
+    }
+
+    private Check compareRows(int[] different, Moment moment) throws IOException, UncheckableException {
         BitSet buckets = new BitSet();
         IntStream.of(different).limit(Check.NAMED_ROWS).forEach(buckets::set);
         Map<RowKey, Datum[]> rows = new HashMap<>();

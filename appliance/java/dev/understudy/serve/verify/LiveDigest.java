@@ -63,7 +63,9 @@ final class LiveDigest {
         if (moment != null) {
             HistoryCursor from = new HistoryCursor(database.history(), moment.commit());
             Pace pace = new Pace(() -> isUrgent.getAsBoolean() || database.isReleased() || from.pinnedBytes() > BACKLOG_LIMIT_BYTES);
-            restart(Buckets.scan(new PastRows(moment.snapshot(), List.of(), pace), pace), from, moment.commit().lastPersistentId());
+            try (SnapshotCharge _ = new SnapshotCharge(database, moment.snapshot())) {
+                restart(Buckets.scan(new PastRows(moment.snapshot(), List.of(), pace), pace), from, moment.commit().lastPersistentId());
+            }
         }
     }
 

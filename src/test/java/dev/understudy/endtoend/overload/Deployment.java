@@ -126,7 +126,13 @@ final class Deployment implements AfterEachCallback {
                     ? List.of("--election-timer=" + electionTimerMs, "create-cluster", file, contents.toString(), first)
                     : List.of("join-cluster", file, "db", "tcp:127.0.0.1:" + Ports.free(), first)).output();
             add(name, file);
+            Waiting.until(LIMIT, () -> hasElectionTimer(servers.getLast(), "db", electionTimerMs), servers.getLast()::tail);
         }
+    }
+
+    /** A new member begins with the default timer. Two such members could outvote a slow leader, so each must learn the timer before the next one starts. */
+    static boolean hasElectionTimer(ServerProcess member, String database, int timerMs) {
+        return Servers.control(member, "cluster/status", database).contains("Election timer: " + timerMs);
     }
 
     /** Does not wait for the health to be ok, because a server with a half-full heap warns. */

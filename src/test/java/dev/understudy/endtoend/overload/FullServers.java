@@ -80,6 +80,7 @@ final class FullServers implements AutoCloseable {
                 for (String name : List.of("b", "c")) {
                     tool("join-cluster", file(name).toString(), Switches.NAME, "tcp:127.0.0.1:" + Ports.free(), first);
                     add(plan(name).database(file(name)));
+                    await(name + " has not joined", () -> Deployment.hasElectionTimer(servers.getLast(), Switches.NAME, Deployment.NO_ELECTION_TIMER_MS));
                 }
             }
             case RELAY -> {

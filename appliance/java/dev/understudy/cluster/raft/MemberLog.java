@@ -1,5 +1,6 @@
 package dev.understudy.cluster.raft;
 
+import dev.understudy.base.memory.KeptBuffers;
 import dev.understudy.cluster.file.MemberLogFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +36,7 @@ import org.apache.ratis.util.function.CheckedRunnable;
  */
 final class MemberLog extends RaftLogBase {
     /** How much stays in memory of what is on the disk. Young collections copy it, and the rest is read again at little cost. */
-    private static final int RECENT_LIMIT_BYTES = 2 << 20;
+    private static final int RECENT_LIMIT_BYTES = KeptBuffers.limitBytes(2 << 20);
     private static final int RECENT_LIMIT_ENTRIES = 64;
     private static final RaftLogMetrics NO_METRICS = committed -> { };
 

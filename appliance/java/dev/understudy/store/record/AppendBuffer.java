@@ -1,5 +1,6 @@
 package dev.understudy.store.record;
 
+import dev.understudy.base.memory.KeptBuffers;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonWriter;
@@ -10,7 +11,7 @@ import java.security.MessageDigest;
 public final class AppendBuffer {
     private static final int INITIAL_BYTES = 1 << 16;
     /** A buffer that grew past this is not kept. */
-    private static final int KEPT_LIMIT_BYTES = 4 << 20;
+    private static final int KEPT_LIMIT_BYTES = KeptBuffers.limitBytes(4 << 20);
     private static final byte[] HEADER_ROOM = headerRoom();
 
     private final FileKind kind;

@@ -1,5 +1,6 @@
 package dev.understudy.store.storage;
 
+import dev.understudy.base.memory.KeptBuffers;
 import dev.understudy.base.vlog.Level;
 import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.engine.Changes;
@@ -118,7 +119,7 @@ public final class HistoryFiles implements HistoryStore {
                 }
             }
         }
-        spare = blocks.capacityBytes() <= 2 * BLOCK_BYTES ? blocks : null;
+        spare = blocks.capacityBytes() <= KeptBuffers.limitBytes(2 * BLOCK_BYTES) ? blocks : null;
     }
 
     /**

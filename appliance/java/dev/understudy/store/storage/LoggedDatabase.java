@@ -1,5 +1,6 @@
 package dev.understudy.store.storage;
 
+import dev.understudy.base.memory.KeptBuffers;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
@@ -39,7 +40,7 @@ import java.util.List;
 public final class LoggedDatabase {
     private static final int INITIAL_BYTES = 16 << 10;
     /** A buffer that grew past this is not kept. */
-    private static final int KEPT_LIMIT_BYTES = 1 << 20;
+    private static final int KEPT_LIMIT_BYTES = KeptBuffers.limitBytes(1 << 20);
     private static final String COMMENT = "compacting database online";
 
     private final Database database;

@@ -196,6 +196,7 @@ final class ClusterMigration {
 
     private boolean clearDestination() {
         try {
+            new BatchedDeletion(destinationSocket, database).run(destinationTables());
             return !onEachTable("\"op\":\"delete\"").contains("\"error\"");
         } catch (FatalException e) {
             return false;
@@ -204,10 +205,13 @@ final class ClusterMigration {
 
     /** Applies an operation to each table of the destination, and returns the reply. */
     private String onEachTable(String operation) {
-        String remote = "unix:" + destinationSocket;
-        String operations = target.client("--format=csv", "--no-headings", "list-tables", remote, database).stream()
+        String operations = destinationTables().stream()
                 .map(table -> ",{\"table\":\"" + table + "\",\"where\":[]," + operation + "}").collect(Collectors.joining());
-        return String.join("", target.client("transact", remote, "[\"" + database + "\"" + operations + "]"));
+        return String.join("", target.client("transact", "unix:" + destinationSocket, "[\"" + database + "\"" + operations + "]"));
+    }
+
+    private List<String> destinationTables() {
+        return target.client("--format=csv", "--no-headings", "list-tables", "unix:" + destinationSocket, database);
     }
 
     /** An instance reads its options only when it starts. */

@@ -95,8 +95,12 @@ final class MirrorCommand {
             return contents;
         }
 
+        private DatabaseSchema fetchSchema(String database) throws IOException {
+            return SchemaReader.read(from.call("get_schema", MirrorOperations.about(database).endArray(), _ -> { }));
+        }
+
         void copyAll(String database) throws IOException {
-            schema = SchemaReader.read(from.call("get_schema", MirrorOperations.about(database).endArray(), _ -> { }));
+            schema = fetchSchema(database);
             try {
                 BatchedCopy.run(download(new MirrorDownload(schema)), MirrorOperations.requireEmpty(schema), operations -> {
                     try {
@@ -148,6 +152,10 @@ final class MirrorCommand {
             DatabaseSnapshot present = downloadTarget();
             from.replace(loss);
             loss = null;
+            if (!fetchSchema(schema.name()).equals(schema)) {
+                throw new FatalException("the schema of the source has changed, so the copy is incomplete"
+                        + "; start again with an empty database that has the new schema");
+            }
             pending.add(MirrorOperations.about(schema.name()));
             MirrorOperations.write(DatabaseReplacement.ready(present, download(new MirrorDownload(present))), pending.getLast());
         }

@@ -10,6 +10,7 @@ import dev.understudy.support.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,27 @@ class MirrorCommandTest {
             Program.Outcome again = mirror.run();
             assertEquals(1, again.status());
             assertTrue(again.err().contains("the database has rows that were not expected"), again::toString);
+        }
+    }
+
+    @Test
+    void aConversionOfTheSourceEndsIt() throws Exception {
+        try (ServerProcess from = serve("from"); ServerProcess to = serve("to")) {
+            Path errors = directory.resolve("errors");
+            Process mirror = new ProcessBuilder(Path.of(ServerKind.OURS.server()).resolveSibling("understudy").toString(), "mirror",
+                    from.remote() + "," + from.remote(), to.remote(), "list").redirectError(errors.toFile()).start();
+            try {
+                assertTrue(mirror.inputReader().readLine().startsWith("copied the database"));
+                Path wider = Files.writeString(directory.resolve("wider"), SCHEMA.replace("\"columns\":{", "\"columns\":{\"more\":{\"type\":\"string\"},"));
+                Program.of("ovsdb-client", "convert", from.remote(), wider.toString()).output();
+                Program.of("ovsdb-client", "transact", from.remote(), "[\"list\",{\"op\":\"insert\",\"table\":\"Item\",\"row\":{\"more\":\"x\"}}]").output();
+                mirror.getOutputStream().close();
+                assertTrue(mirror.waitFor(90, TimeUnit.SECONDS));
+                assertEquals(1, mirror.exitValue());
+                assertTrue(Files.readString(errors).contains("the schema of the source has changed"), Files.readString(errors));
+            } finally {
+                mirror.destroyForcibly();
+            }
         }
     }
 }

@@ -121,7 +121,7 @@ class FullSourceTest {
 
     private static void awaitTooLarge(ServerProcess copy) {
         Waiting.until(LIMIT, () -> Servers.control(copy, "understudy/health").contains("they need more than the"), copy::tail);
-        assertTrue(Servers.control(copy, "understudy/status").contains("a larger heap"));
+        Waiting.until(LIMIT, () -> Servers.control(copy, "understudy/status").contains("a larger heap"), copy::tail);
     }
 
     private void markAll(String mark) {

@@ -172,5 +172,6 @@ public final class Monitors {
         indexes.cache().close();
         segmentIndexes.close();
         olderAccount.close();
+        snapshots.close();
     }
 }

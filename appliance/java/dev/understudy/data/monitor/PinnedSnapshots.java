@@ -22,13 +22,15 @@ public final class PinnedSnapshots {
         private final List<TableSnapshot> tables;
         private final Account account;
         private final Use use;
+        private final Runnable letGo;
         /** Negative once it is released. */
         private final AtomicLong bytes = new AtomicLong();
 
-        private Pin(List<TableSnapshot> tables, Account account, Use use) {
+        private Pin(List<TableSnapshot> tables, Account account, Use use, Runnable letGo) {
             this.tables = tables;
             this.account = account;
             this.use = use;
+            this.letGo = letGo;
         }
 
         private void charge(long now) {
@@ -44,10 +46,19 @@ public final class PinnedSnapshots {
         }
     }
 
-    public synchronized Pin pin(List<TableSnapshot> tables, Account account, Use use) {
-        Pin pin = new Pin(tables, account, use);
+    public Pin pin(List<TableSnapshot> tables, Account account, Use use) {
+        return pin(tables, account, use, () -> { });
+    }
+
+    /** @param letGo runs when the database is not served any more, because nothing is charged from then on. It must not block */
+    public synchronized Pin pin(List<TableSnapshot> tables, Account account, Use use, Runnable letGo) {
+        Pin pin = new Pin(tables, account, use, letGo);
         pins.add(pin);
         return pin;
+    }
+
+    void close() {
+        open().forEach(pin -> pin.letGo.run());
     }
 
     private synchronized List<Pin> open() {

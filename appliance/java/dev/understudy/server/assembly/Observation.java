@@ -118,11 +118,17 @@ public final class Observation {
         return contents;
     }
 
-    /** Charges an account, until it is closed, for the rows of these contents that the database replaces. */
-    public void pin(DatabaseSnapshot contents, Account account) {
+    /**
+     * Charges an account, until it is closed, for the rows of these contents that the database replaces.
+     *
+     * @param letGo runs, on any thread, when the database is replaced as a whole. It must release the contents without blocking
+     */
+    public void pin(DatabaseSnapshot contents, Account account, Runnable letGo) {
         ServedDatabase database = databases.get(contents.schema().name());
         if (database != null && database.schema() == contents.schema()) {
-            database.monitors().snapshots().pin(contents.tables(), account, Use.SNAPSHOTS);
+            database.monitors().snapshots().pin(contents.tables(), account, Use.SNAPSHOTS, letGo);
+        } else {
+            letGo.run();
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.understudy.server.metrics;
 
 import dev.understudy.base.memory.Account;
+import dev.understudy.base.memory.MemoryBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Iterator;
@@ -14,12 +15,9 @@ public final class ContentMetrics {
     /** A part exists as characters, as bytes, and in the socket's buffer. */
     static final int BUFFER_BYTES = 4 * PART_CHARACTERS;
 
-    private final Iterator<Gauge> gauges;
     private final Account pins;
-    private String name;
-    private boolean hasHeading;
-    private Iterator<Iterator<Sample>> rows = Collections.emptyIterator();
-    private Iterator<Sample> samples = Collections.emptyIterator();
+    /** Null once it is closed, so that a client that does not read keeps no rows in memory. */
+    private volatile Cursor cursor;
 
     /** @param rows the samples of each row, which are computed as they are taken */
     record Gauge(String name, Iterator<Iterator<Sample>> rows) {}
@@ -27,10 +25,58 @@ public final class ContentMetrics {
     /** @param labels names and values in turn, sorted by name */
     record Sample(double value, String... labels) {}
 
-    /** @param pins is charged for the old rows that this keeps in memory */
-    ContentMetrics(List<Gauge> gauges, Account pins) {
-        this.gauges = gauges.iterator();
-        this.pins = pins;
+    private static final class Cursor {
+        private final Iterator<Gauge> gauges;
+        private String name;
+        private boolean hasHeading;
+        private Iterator<Iterator<Sample>> rows = Collections.emptyIterator();
+        private Iterator<Sample> samples = Collections.emptyIterator();
+
+        Cursor(List<Gauge> gauges) {
+            this.gauges = gauges.iterator();
+        }
+
+        /** Returns whether there is another sample. */
+        boolean advance() {
+            while (!samples.hasNext()) {
+                if (rows.hasNext()) {
+                    samples = rows.next();
+                } else if (gauges.hasNext()) {
+                    Gauge gauge = gauges.next();
+                    name = gauge.name();
+                    rows = gauge.rows();
+                    hasHeading = false;
+                } else {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        void write(Sample sample, StringBuilder text) {
+            if (!hasHeading) {
+                text.append("# HELP ").append(name).append(' ').append(MetricCatalogue.entry(name).help())
+                        .append("\n# TYPE ").append(name).append(" gauge\n");
+                hasHeading = true;
+            }
+            text.append(name);
+            for (int i = 0; i < sample.labels().length; i += 2) {
+                text.append(i == 0 ? '{' : ',').append(sample.labels()[i]).append("=\"").append(escaped(sample.labels()[i + 1])).append('"');
+            }
+            text.append("} ").append(sample.value()).append('\n');
+        }
+    }
+
+    /** @param budget ends a scrape that keeps too many old rows, as it would end a slow client */
+    ContentMetrics(List<Gauge> gauges, MemoryBudget budget) {
+        cursor = new Cursor(gauges);
+        pins = budget.open(_ -> cursor = null);
+        pins.setClient(true);
+    }
+
+    /** For the old rows that this keeps in memory. */
+    Account pins() {
+        return pins;
     }
 
     /**
@@ -39,43 +85,15 @@ public final class ContentMetrics {
      * @throws CancellationException if it was closed, also by the budget
      */
     public byte[] next() {
-        if (pins.isClosed()) {
+        Cursor present = cursor;
+        if (present == null) {
             throw new CancellationException("the scrape was ended to free its memory");
         }
         StringBuilder text = new StringBuilder();
-        while (text.length() < PART_CHARACTERS && advance()) {
-            write(samples.next(), text);
+        while (text.length() < PART_CHARACTERS && present.advance()) {
+            present.write(present.samples.next(), text);
         }
         return text.isEmpty() ? null : text.toString().getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** Returns whether there is another sample. */
-    private boolean advance() {
-        while (!samples.hasNext()) {
-            if (rows.hasNext()) {
-                samples = rows.next();
-            } else if (gauges.hasNext()) {
-                Gauge gauge = gauges.next();
-                name = gauge.name();
-                rows = gauge.rows();
-                hasHeading = false;
-            } else {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void write(Sample sample, StringBuilder text) {
-        if (!hasHeading) {
-            text.append("# HELP ").append(name).append(' ').append(MetricCatalogue.entry(name).help()).append("\n# TYPE ").append(name).append(" gauge\n");
-            hasHeading = true;
-        }
-        text.append(name);
-        for (int i = 0; i < sample.labels().length; i += 2) {
-            text.append(i == 0 ? '{' : ',').append(sample.labels()[i]).append("=\"").append(escaped(sample.labels()[i + 1])).append('"');
-        }
-        text.append("} ").append(sample.value()).append('\n');
     }
 
     /** Nearly all labels are short ASCII, and stay as they are. */
@@ -89,6 +107,7 @@ public final class ContentMetrics {
     }
 
     public void close() {
+        cursor = null;
         pins.close();
     }
 }

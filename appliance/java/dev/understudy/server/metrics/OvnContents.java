@@ -1,6 +1,5 @@
 package dev.understudy.server.metrics;
 
-import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Row;
@@ -75,11 +74,9 @@ final class OvnContents {
         gauges.add(new ContentMetrics.Gauge("ovn_db_e2e_timestamp", List.of(Stream.concat(
                 Table.of(north, "NB_Global").rows().limit(1).map(row -> timestamp(row, OvnMetrics.NORTHBOUND)),
                 Table.of(south, "SB_Global").rows().limit(1).map(row -> timestamp(row, OvnMetrics.SOUTHBOUND))).toList().iterator()).iterator()));
-        // The budget ends a scrape that keeps too many old rows, as it would end a slow client.
-        Account pins = observation.budget().open(_ -> { });
-        pins.setClient(true);
-        Stream.of(north, south).filter(Objects::nonNull).forEach(contents -> observation.pin(contents, pins));
-        return new ContentMetrics(gauges, pins);
+        ContentMetrics metrics = new ContentMetrics(gauges, observation.budget());
+        Stream.of(north, south).filter(Objects::nonNull).forEach(contents -> observation.pin(contents, metrics.pins(), metrics::close));
+        return metrics;
     }
 
     private ContentMetrics.Gauge chassis(DatabaseSnapshot south, Reservation memory) {

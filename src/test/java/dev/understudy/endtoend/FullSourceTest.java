@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Relays, a backup and {@code mirror} follow a source whose data nearly reaches their limit, whatever happens to it. */
 @Tag("long")
 class FullSourceTest {
-    private static final Duration LIMIT = Duration.ofSeconds(180);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String HEAP = "-Xmx64m";
     /** These take 30 of the 31.2 MiB that the heap allows. */
     private static final int ROWS = 15_000;

@@ -51,7 +51,7 @@ class FollowerRandomTest {
     private final class Story {
         private final SourceModel source = new SourceModel(random);
         private final AtomicLong ids = new AtomicLong();
-        private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet, () -> 20 * random.nextInt(50));
+        private final Follower follower = new Follower("D", new CopyTerms.Relay(), ids::incrementAndGet, () -> 20L * random.nextInt(50));
         private final ArrayDeque<Runnable> work = new ArrayDeque<>();
         private Database database;
         /** Null between downloads. */

@@ -85,6 +85,8 @@ public final class DatabaseHost implements AutoCloseable {
     private final DatabaseFile file;
     private volatile ServedDatabase served;
     private volatile ActiveBackup model;
+    /** The service that was last requested. It outlasts the {@link #model}, which another thread may be replacing. */
+    private volatile ClientService requested = new ClientService.Active(Epoch.NONE);
     private volatile SourceIntake intake;
     private volatile PairForwarding forwarding;
     /** Whether the file is being closed; used on the writer. */
@@ -359,11 +361,13 @@ public final class DatabaseHost implements AutoCloseable {
 
     /** Serves clients so, from the transactions on that come after this. Any thread. */
     void serve(ClientService service) {
+        requested = service;
         model.serve(service);
     }
 
     /** The same at once, on the writer. */
     void serveNow(ClientService service) {
+        requested = service;
         model.serveNow(service);
         forwarding().ifPresent(present -> present.forwarder().review());
         if (service instanceof ClientService.Active) {
@@ -410,10 +414,10 @@ public final class DatabaseHost implements AutoCloseable {
     /** Serves what the file holds now, with a new history and perhaps another schema. On the writer, with nothing half done. */
     void serveAnother(Position at) {
         ServedDatabase before = served;
-        ClientService service = model.service();
         succeed(at);
-        if (!model.service().equals(service)) {
-            serveNow(service);
+        // A promotion may arrive meanwhile.
+        for (ClientService service = requested; !model.service().equals(service); service = requested) {
+            model.serveNow(service);
         }
         owner.replaced(before, served);
     }

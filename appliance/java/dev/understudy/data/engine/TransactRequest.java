@@ -224,6 +224,8 @@ public final class TransactRequest {
 
     private TransactOutcome commit() {
         try {
+            // Collected rows, and those that lose a weak reference, take as much memory as the others.
+            transaction.allowRows(allowedBytes / CHANGED_ROW_BYTES);
             Changes changes = transaction.commit();
             results.endArray();
             return new TransactOutcome.Committed(changes, comment.isEmpty() ? "" : comment.toString(), durable);

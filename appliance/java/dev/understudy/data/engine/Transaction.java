@@ -23,6 +23,7 @@ public final class Transaction {
     private final List<TableEdits> touched = new ArrayList<>(4);
     private final ReferenceIntegrity references;
     private final Effort effort;
+    private long allowedRows = Long.MAX_VALUE;
     /** Whether versions of rows come back that were there before, rather than new ones. */
     private boolean restoring;
 
@@ -76,6 +77,11 @@ public final class Transaction {
         return database;
     }
 
+    /** Limits how many more rows may change, also by the commit. Beyond that, {@link EffortExceeded} is thrown, and the transaction must be aborted. */
+    void allowRows(long count) {
+        allowedRows = count;
+    }
+
     Effort effort() {
         return effort;
     }
@@ -102,6 +108,9 @@ public final class Transaction {
         TableEdits edits = edits(table);
         RowEdit edit = edits.find(slot);
         if (edit == null) {
+            if (--allowedRows < 0) {
+                throw new EffortExceeded();
+            }
             edit = new RowEdit(table, slot, table.row(slot));
             edits.add(edit);
         }

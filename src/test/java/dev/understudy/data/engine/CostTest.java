@@ -83,10 +83,14 @@ class CostTest {
     }
 
     private static void assertIsLong(String contents, String operations) {
+        assertExceeds(SHORT, contents, operations);
+    }
+
+    private static void assertExceeds(EffortLimit limit, String contents, String operations) {
         Stage stage = Stage.of(TABLES);
         stage.play(contents);
         String before = stage.contents();
-        stage.effort = SHORT;
+        stage.effort = limit;
         assertEquals("[{'count':1}]", stage.play(mutate("pairs", "delete", "7")));
         stage.play(operations);
         assertEquals(new TransactOutcome.TooLong(), stage.outcome);
@@ -106,6 +110,15 @@ class CostTest {
     @Test
     void aShortRequestIsLongIfManyRowsLoseAWeakReference() {
         assertIsLong(list(500, i -> Stage.insert("Group", 1 + i, i == 0 ? "" : "'known':@1")), "{'op':'delete'," + FIRST + "}");
+    }
+
+    @Test
+    void theRowsThatOnlyTheCommitChangesNeedMemoryToo() {
+        EffortLimit limit = EffortLimit.ofMemory(50_000);
+        String delete = "{'op':'delete'," + FIRST + "}";
+        assertExceeds(limit, list(500, i -> Stage.insert("Port", 2 + i, "")) + ","
+                + Stage.insert("Group", 1, "'owned':['set',[" + list(500, i -> "@" + (2 + i)) + "]]"), delete);
+        assertExceeds(limit, list(500, i -> Stage.insert("Group", 1 + i, i == 0 ? "" : "'known':@1")), delete);
     }
 
     @Test

@@ -14,22 +14,24 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.support.pair.Waiting;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class OldContentsTest {
     private static final String SCHEMA = "{'name':'T','version':'1.0.0','tables':{'a':{'columns':{'k':{'type':'integer'}}}}}";
 
+    /** A field, because the JVM may collect a local variable after its last use. */
+    private DatabaseSnapshot reader;
+
     @Test
     void aLoadWaitsUntilTheLastReaderHasLetGo() {
-        AtomicReference<DatabaseSnapshot> reader = new AtomicReference<>(contents());
-        Thread load = Thread.ofPlatform().daemon().start(new OldContents(reader.get())::awaitCollection);
+        reader = contents();
+        Thread load = Thread.ofPlatform().daemon().start(new OldContents(reader)::awaitCollection);
         for (int collections = 0; collections < 2; collections++) {
             WeakReference<Object> garbage = new WeakReference<>(new Object());
             Waiting.until("nothing is collected", () -> garbage.refersTo(null) || !load.isAlive());
         }
         assertTrue(load.isAlive(), "the load continues beside a reader");
-        reader.set(null);
+        reader = null;
         Waiting.until("the load still waits", () -> !load.isAlive());
     }
 

@@ -1,5 +1,6 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.base.memory.HeapRegions;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.EffortLimit;
 import dev.understudy.data.engine.TransactionContext;
@@ -117,6 +118,7 @@ public final class PendingTransaction {
     private final JsonRpcMessage request;
     private final MessageId id;
     private final long startNs;
+    private final int wastedBytes;
     private volatile boolean passable;
     private boolean takesLong;
     private volatile boolean isBlocked;
@@ -133,6 +135,8 @@ public final class PendingTransaction {
         this.request = request;
         this.id = id;
         this.startNs = startNs;
+        int wasted = (int) HeapRegions.wastedBytes(request.text().length);
+        this.wastedBytes = wasted > 0 && database.model().mayForward() ? wasted : 0;
     }
 
     public Client client() {
@@ -169,6 +173,11 @@ public final class PendingTransaction {
     /** The memory that it takes until it is answered. */
     public long heldBytes() {
         return (long) PENDING_BYTES + request.text().length + id.text().length;
+    }
+
+    /** What its client is charged. Forwarded requests wait their turn and can fill the budget, so the heap regions that they waste count too. */
+    public long chargedBytes() {
+        return heldBytes() + wastedBytes;
     }
 
     public MessageId id() {

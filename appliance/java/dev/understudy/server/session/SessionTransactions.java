@@ -98,7 +98,7 @@ final class SessionTransactions implements PendingTransaction.Client {
         order.add(place);
         count.incrementAndGet();
         boolean isRefused = request.workBytes() > 0 && isWriterOverloaded(transaction.heldBytes());
-        connection.account().add(Use.REQUESTS, transaction.heldBytes());
+        connection.account().add(Use.REQUESTS, transaction.chargedBytes());
         window.enter(place);
         forwarded.submitted(transaction);
         if (isRefused) {
@@ -119,7 +119,7 @@ final class SessionTransactions implements PendingTransaction.Client {
     private ReplyOrder.Place remove(PendingTransaction transaction) {
         ReplyOrder.Place place = pending.remove(transaction.id());
         if (place != null) {
-            connection.account().add(Use.REQUESTS, -transaction.heldBytes());
+            connection.account().add(Use.REQUESTS, -transaction.chargedBytes());
             window.leave(place);
             forwarded.ended(transaction);
         }

@@ -404,7 +404,7 @@ public final class Participation implements CopyEvents {
                 return;
             }
         }
-        if (watch.wantsToLook(participant.role(), participant.epoch())) {
+        if (watch.wantsToLook(participant.role(), participant.epoch(), participant.register())) {
             watch.look(participant.roleStatus(nowMs()));
         }
     }

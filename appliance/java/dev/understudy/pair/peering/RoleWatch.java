@@ -2,6 +2,7 @@ package dev.understudy.pair.peering;
 
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.RoleStatus;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -95,8 +96,8 @@ final class RoleWatch {
     }
 
     /** Whether somebody wants to know how things stand after each step, or they have changed in a way that everybody should know. */
-    boolean wantsToLook(RoleStatus.Role newRole, Epoch newEpoch) {
-        return !questions.isEmpty() || newRole != role || !newEpoch.equals(epoch);
+    boolean wantsToLook(RoleStatus.Role newRole, Epoch newEpoch, Register newRegister) {
+        return !questions.isEmpty() || newRole != role || !newEpoch.equals(epoch) || newRegister.version() != roleStatus.register().version();
     }
 
     /** Takes how things stand now. */

@@ -341,7 +341,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     }
                 }
                 case WORKING -> {
-                    if (isBackup && roleStatus.register().version() > 0 && !isInSync) {
+                    // A backup that follows row by row has neither an epoch nor a register.
+                    if (isBackup && roleStatus.epoch().number() > 0 && !isInSync) {
                         add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state() + ", and not in sync yet", WAIT);
                     }
                     if (source != null && source.refusal() != null) {

@@ -259,7 +259,9 @@ class BadCompanyTest {
         one.start(List.of());
         other.start(List.of("--sync-from=" + one.remote()));
         write(one, 1, 10);
-        Waiting.until(PairStage.LIMIT, () -> control(other, "understudy/status", "--check").startsWith("ok"), other::toString);
+        for (Member member : List.of(other, one)) {
+            Waiting.until(PairStage.LIMIT, () -> control(member, "understudy/status", "--check").startsWith("ok"), member::toString);
+        }
         control(one, "understudy/switchover");
         control(one, "understudy/rejoin", "--replace");
         write(other, 11, 20);

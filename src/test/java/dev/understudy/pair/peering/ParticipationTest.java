@@ -109,6 +109,25 @@ class ParticipationTest {
         Site.await("released", () -> copy.released == last.index());
     }
 
+    /** The backup shows it at once, and an operator may then ask this server for a switchover. */
+    @Test
+    void theStatusShowsANewBackupWithoutWaitingForTheTimer() throws Exception {
+        beActive();
+        CountDownLatch isHeld = new CountDownLatch(1);
+        timer.submit(() -> {
+            isHeld.countDown();
+            return new CountDownLatch(1).await(1, TimeUnit.HOURS);
+        });
+        isHeld.await();
+        Site.await("the epoch is shown", () -> participation.roleStatus() != null && participation.roleStatus().isActive());
+        Epoch epoch = participation.roleStatus().epoch();
+        participation.tell(new Event.Connected(OTHER));
+        participation.tell(new Event.Received(OTHER, new Message.Start(epoch, false, copy.last())));
+        participation.tell(new Event.Received(OTHER, new Message.Held(epoch, copy.last())));
+        participation.tell(new Event.Tick());
+        Site.await("the backup is shown in sync", () -> participation.roleStatus().isInSync(OTHER));
+    }
+
     /** The writer of an active server that has been stopped for a while may be busy when it wakes, and what it executes then is in the log. */
     @Test
     void logsAreComparedWhenTheWriterHasSteppedDown() throws Exception {

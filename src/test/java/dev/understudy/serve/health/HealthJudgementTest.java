@@ -47,7 +47,10 @@ class HealthJudgementTest {
     private boolean isReachable = true;
 
     private HealthJudgement judge(ServerId self, Role role, Condition condition, String state, ServerId... inSync) {
-        Epoch epoch = inSync.length == 0 ? Epoch.NONE : new Epoch(1, A);
+        return judge(self, role, condition, state, inSync.length == 0 ? Epoch.NONE : new Epoch(1, A), inSync);
+    }
+
+    private HealthJudgement judge(ServerId self, Role role, Condition condition, String state, Epoch epoch, ServerId... inSync) {
         Register register = inSync.length == 0 ? Register.NONE : new Register(1, epoch, new TreeSet<>(List.of(inSync)), null);
         RoleStatus roleStatus = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
                 new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, inSync.length == 0 ? Set.of() : Set.of(B), List.of());
@@ -253,6 +256,7 @@ class HealthJudgementTest {
     void aBackupIsWellWhenItFollowsInSync() {
         assertIs(Health.GOOD, true, "", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
         assertIs(Health.DEGRADED, true, "not in sync yet", judge(B, Role.BACKUP, Condition.WORKING, "following a", A));
+        assertIs(Health.DEGRADED, true, "not in sync yet", judge(B, Role.BACKUP, Condition.WORKING, "following a", new Epoch(1, A)));
         assertIs(Health.GOOD, true, "", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
         assertIs(Health.BROKEN, false, "understudy rejoin --dry-run T", judge(B, Role.BACKUP, Condition.BROKEN, "broken: why", A, B));
         peers.add(peer(A, "active", true, true));

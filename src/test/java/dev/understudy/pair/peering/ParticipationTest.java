@@ -150,6 +150,7 @@ class ParticipationTest {
         beActive();
         Site.await("the epoch is shown", () -> participation.roleStatus() != null && participation.roleStatus().isActive());
         participation.tell(new Event.Received(OTHER, new Message.Follow(participation.roleStatus().epoch(), 1, List.of(), true, null)));
+        Site.await("the sender is disconnected", () -> !disconnected.isEmpty());
         copy.write("{}");
         Site.await("the write is released", () -> copy.released == copy.last().index());
         assertEquals(List.of(OTHER), disconnected);

@@ -387,8 +387,13 @@ final class ParticipantState {
     boolean isSetBack(long common) {
         Position held = facts.register().held();
         Position told = told();
-        return held != null && facts.register().epoch().equals(facts.seen()) && common < held.index() && log.holds(held)
+        return held != null && facts.register().epoch().equals(facts.seen()) && common < held.index() && has(held)
                 || told != null && common < told.index();
+    }
+
+    /** Whether the log has the register's position, or had it before a compaction. */
+    private boolean has(Position held) {
+        return log.holds(held) || held.index() < log.first().index() && facts.register().inSync().contains(id);
     }
 
     /** The active server of the latest epoch has said that everything that is released here is committed. */

@@ -58,6 +58,20 @@ class DivergenceTest extends ParticipantStage {
                 .onCopy(1_000));
     }
 
+    /** With async, only the register's position tells a restored server from one whose power has failed. */
+    @Test
+    void aCompactionDoesNotEraseWhatTheRegisterProves() {
+        log.add(1, 10);
+        Register held = register(4, 1, B, A, B).holding(log.at(6));
+        Branch first = new Branch(held.epoch(), 0, 1, Basis.LOSSY);
+        facts = new PersistentFacts(held.epoch(), held, Epoch.NONE, held.inSync(), log.at(10), held.epoch(), 1, false, false)
+                .withAncestry(new Ancestry(List.of(first), held.inSync(), false));
+        log.begin(log.at(10));
+        Settings settings = new Settings(A, new CommitPolicy.Async(2), timing, false, InitialRole.PARTNER);
+        ParticipantState backup = new ParticipantState(settings, log, facts, nowMs, 0);
+        assertEquals(Verdict.KEEP, new Divergence(backup, List.of(first, new Branch(held.epoch(), 5, 2, Basis.LOSSY))).onCopy(20));
+    }
+
     @Test
     void aServerThatWasForcedJustAfterAFullCopyMayLackWrites() {
         assertEquals(Verdict.DISCARD_WRITES, new Divergence(returned(true, InitialRole.PARTNER), List.of(new Branch(new Epoch(2, B), 70, 2, Basis.LOSSY)))

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -214,7 +215,7 @@ class MemberFilesTest {
                 Member third = needsAll ? member(place, 1, true, new Numbers()) : null) {
             write(needsAll ? new Member[] {first, second, third} : new Member[] {first, second}, told, 31, 31);
             for (Numbers one : told) {
-                assertEquals(32, one.told.size(), file + ": " + one.told);
+                assertEquals(IntStream.rangeClosed(0, 31).boxed().toList(), List.copyOf(one.told), file.toString());
             }
             return "begins, and nothing is lost";
         } catch (IOException e) {

@@ -1,13 +1,13 @@
 # shellcheck shell=sh
 # What the shell of every command line knows besides its own. Sourced.
 
-# Runs a command again and again until it succeeds, for ten seconds at most.
+# Runs a command again and again until it succeeds, for about 25 seconds.
 # usage: await COMMAND...
 await() {
     tries=0
     until "$@" > /dev/null 2>&1; do
         tries=$((tries + 1))
-        [ $tries -lt 200 ] || { echo "waited in vain for: $*" >&2; return 1; }
+        [ $tries -lt 500 ] || { echo "waited in vain for: $*" >&2; return 1; }
         sleep 0.05
     done
 }

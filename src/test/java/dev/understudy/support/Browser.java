@@ -35,7 +35,7 @@ public final class Browser implements AutoCloseable {
     private final AtomicInteger ids = new AtomicInteger();
     private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
 
-    public Browser(Path directory) throws IOException {
+    public Browser(Path directory) {
         process = Program.of("chromium-headless-shell", "--no-sandbox", "--disable-gpu", "--remote-debugging-port=0",
                 "--user-data-dir=" + directory.resolve("browser"), "about:blank").start();
         Waiting.until(LIMIT, () -> LISTENING.matcher(process.errSoFar()).find(), process::errSoFar);
@@ -45,15 +45,15 @@ public final class Browser implements AutoCloseable {
         call("Page.enable", Json.NODES.objectNode());
     }
 
-    private String page(String address) throws IOException {
-        try {
-            String pages = client.send(HttpRequest.newBuilder(URI.create("http://" + address + "/json/list")).build(), HttpResponse.BodyHandlers.ofString())
-                    .body();
-            return Json.parse(pages).get(0).get("webSocketDebuggerUrl").asText();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(e);
-        }
+    /** The browser listens before it has opened its first page. */
+    private String page(String address) {
+        HttpRequest list = HttpRequest.newBuilder(URI.create("http://" + address + "/json/list")).build();
+        String[] page = new String[1];
+        Waiting.until(LIMIT, () -> {
+            page[0] = Json.parse(client.send(list, HttpResponse.BodyHandlers.ofString()).body()).at("/0/webSocketDebuggerUrl").textValue();
+            return page[0] != null;
+        }, process::errSoFar);
+        return page[0];
     }
 
     private final class Listener implements WebSocket.Listener {
@@ -102,12 +102,19 @@ public final class Browser implements AutoCloseable {
 
     /** The value of an expression in the page, as text. */
     public String ask(String expression) {
-        return call("Runtime.evaluate", Json.NODES.objectNode().put("expression", "String(" + expression + ")")).get("result").path("value").asText();
+        return call("Runtime.evaluate", asText(expression)).at("/result/value").asText();
     }
 
-    /** Returns when an expression is true in the page. */
+    private static ObjectNode asText(String expression) {
+        return Json.NODES.objectNode().put("expression", "String(" + expression + ")");
+    }
+
+    /** Returns when an expression is true in the page. The browser refuses one that a navigation interrupts. */
     public void await(String expression) {
-        Waiting.until(LIMIT, () -> ask(expression).equals("true"), () -> expression + " is not so in: " + ask("document.body.innerText"));
+        Waiting.until(LIMIT, () -> {
+            JsonNode answer = tryCall("Runtime.evaluate", asText(expression));
+            return answer != null && answer.at("/result/value").asText().equals("true");
+        }, () -> expression + " is not so in: " + ask("document.body.innerText"));
     }
 
     /** Takes a picture of the whole page in a window of that width. */

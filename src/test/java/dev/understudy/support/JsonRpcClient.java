@@ -100,6 +100,15 @@ public final class JsonRpcClient implements AutoCloseable {
         }
     }
 
+    /** The connection has ended before a reply. */
+    public static final class Closed extends AssertionError {
+        private static final long serialVersionUID = 1;
+
+        private Closed(JsonNode id) {
+            super("connection closed while waiting for reply " + id);
+        }
+    }
+
     /** Sends a request and waits for its reply; notifications that come first are kept for {@link #takeNotifications}. */
     public Reply call(String method, JsonNode params) {
         JsonNode id = request(method, params);
@@ -151,8 +160,7 @@ public final class JsonRpcClient implements AutoCloseable {
     public Reply reply(JsonNode id) {
         Reply reply = replyUnlessClosed(id);
         if (reply == null) {
-            throw new AssertionError((ended ? "connection closed" : "nothing within " + replyLimit)
-                    + " while waiting for reply " + id);
+            throw ended ? new Closed(id) : new AssertionError("nothing within " + replyLimit + " while waiting for reply " + id);
         }
         return reply;
     }
@@ -247,6 +255,21 @@ public final class JsonRpcClient implements AutoCloseable {
             next(Duration.ofNanos(deadline - System.nanoTime()));
         }
         return ended;
+    }
+
+    /**
+     * Hands the connection to a thread that answers the server's probes. Without one, a server drops a network client that is idle for 10 seconds.
+     * Afterwards the caller may only close this client.
+     */
+    public JsonRpcClient keepAlive() {
+        Thread.ofVirtual().start(() -> {
+            try {
+                closedWithin(Duration.ofDays(1));
+            } catch (UncheckedIOException e) {
+                // The connection ended between a probe and its answer.
+            }
+        });
+        return this;
     }
 
     /** Sends a message as it is. */

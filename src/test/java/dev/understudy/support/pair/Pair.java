@@ -49,11 +49,16 @@ public abstract class Pair implements AutoCloseable {
         active = backup();
     }
 
+    /** A backup with --forward-writes takes writes too, so this also checks the role. */
+    final boolean isActive(Member member) throws IOException {
+        return database.isWritable(member) && member.control("ovsdb-server/sync-status").contains("state: active");
+    }
+
     /** Finds out which of the two takes writes; returns when one does. */
     public final void findActive() {
         Waiting.until(LIMIT, () -> {
             for (Member member : members) {
-                if (member.isRunning() && database.isWritable(member)) {
+                if (member.isRunning() && isActive(member)) {
                     active = member;
                     return true;
                 }

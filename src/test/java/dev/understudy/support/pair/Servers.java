@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class Servers implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** No election is to happen unless a test asks for it. */
-    private static final int ELECTION_TIMER_MS = 2_000;
+    private static final int ELECTION_TIMER_MS = 5_000;
 
     private final Model model;
     private final Path directory;

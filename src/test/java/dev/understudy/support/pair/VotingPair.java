@@ -84,10 +84,10 @@ public final class VotingPair extends Pair {
 
     @Override
     boolean refreshRoles() throws IOException {
-        if (database().isWritable(active())) {
+        if (isActive(active())) {
             return true;
         }
-        if (!backup().isRunning() || !database().isWritable(backup())) {
+        if (!backup().isRunning() || !isActive(backup())) {
             return false;
         }
         if (++unplannedFailovers > UNPLANNED_LIMIT_FAILOVERS) {

@@ -1,6 +1,8 @@
 package dev.understudy.support.pair;
 
+import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -18,10 +20,14 @@ public final class Waiting {
     private Waiting() {
     }
 
-    /** Returns when the condition holds; after the limit it fails with the description. An exception of input or output counts as not yet, and is told then. */
+    /**
+     * Returns when the condition holds; after the limit it fails with the description. An I/O error or a closed connection counts as not yet, and is
+     * reported then. A server closes its connections by design when a database appears or gets another schema.
+     */
     public static void until(Duration limit, Callable<Boolean> condition, Supplier<String> description) {
         try {
-            Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions().ignoreExceptionsInstanceOf(IOException.class)
+            Awaitility.await().pollInSameThread().dontCatchUncaughtExceptions()
+                    .ignoreExceptionsMatching(e -> e instanceof IOException || e instanceof UncheckedIOException || e instanceof JsonRpcClient.Closed)
                     .pollDelay(Duration.ZERO).pollInterval((polls, _) -> Duration.ofMillis(Math.min(polls * PAUSE_STEP_MS, PAUSE_LIMIT_MS)))
                     .atMost(limit).until(condition);
         } catch (ConditionTimeoutException e) {

@@ -53,6 +53,11 @@ class BadCompanyTest {
         Waiting.until(PairStage.LIMIT, () -> List.of(words).stream().allMatch(member.logText()::contains), () -> String.join(", ", words) + " at " + member);
     }
 
+    /** Its partner can report that it replicates before this server is active. */
+    private static void awaitWritable(Member member) {
+        Waiting.until(PairStage.LIMIT, () -> Contents.LEDGER.isWritable(member), member::toString);
+    }
+
     private static void awaitFailed(Member member) {
         Waiting.until(PairStage.LIMIT, () -> control(member, "ovsdb-server/sync-status").contains(") failed"), member::toString);
     }
@@ -91,6 +96,7 @@ class BadCompanyTest {
         other.start(List.of("--server-name=b", "--active", "--sync-from=" + one.remote()));
         awaitTrouble(other, "both servers are configured as active");
         Waiting.until(PairStage.LIMIT, () -> control(other, "ovsdb-server/sync-status").contains("replicating"), () -> one + "\n" + other);
+        awaitWritable(one);
         write(one, 1, 10);
         awaitSerials(other, numbers(1, 10));
         assertFalse(Contents.LEDGER.isWritable(other), "both take writes");
@@ -107,8 +113,7 @@ class BadCompanyTest {
         one.stop();
         one.start(List.of("--server-name=a", "--active", "--sync-from=" + other.remote()));
         awaitTrouble(one, "lineage");
-        String status = control(one, "understudy/status");
-        assertTrue(status.contains("lineage"), status);
+        Waiting.until(PairStage.LIMIT, () -> control(one, "understudy/status").contains("lineage"), () -> control(one, "understudy/status"));
         assertEquals(numbers(1, 10), serials(one));
         assertEquals(numbers(101, 110), serials(other));
         control(one, "understudy/rejoin", "--replace", "Ledger");
@@ -313,6 +318,7 @@ class BadCompanyTest {
         }
         awaitTrouble(other, "both servers are configured as active");
         Waiting.until(PairStage.LIMIT, () -> control(other, "ovsdb-server/sync-status").contains("replicating"), () -> one + "\n" + other);
+        awaitWritable(one);
         write(one, 1, 10);
         awaitSerials(other, numbers(1, 10));
         assertFalse(Contents.LEDGER.isWritable(other), "both take writes");

@@ -80,11 +80,11 @@ class BootOrderTest {
         return assertThrows(IOException.class, () -> member.control(command)).getMessage();
     }
 
-    /** Copies all files of a stopped server. */
+    /** Copies the files of a server that is stopped or idle. An idle one may still rename a temporary file. */
     private static Map<Path, byte[]> snapshot(Member member) throws IOException {
         Map<Path, byte[]> copies = new HashMap<>();
         for (Path file : PairStage.files(member, "")) {
-            if (Files.isRegularFile(file)) {
+            if (Files.isRegularFile(file) && !file.toString().endsWith(".tmp")) {
                 copies.put(file, Files.readAllBytes(file));
             }
         }
@@ -141,14 +141,13 @@ class BootOrderTest {
         pair.findActive();
         a = pair.active();
         b = pair.backup();
-        a.pause();
         Map<Path, byte[]> old = snapshot(a);
-        a.resume();
         write(pair, 4, 6);
         awaitSerials(b, numbers(1, 6));
         pair.witness().kill();
-        b.stop();
+        // If the active server saw its backup leave, it would record its position in the register.
         a.kill();
+        b.stop();
         restore(old);
         a.start();
         pair.witness().start();
@@ -156,6 +155,8 @@ class BootOrderTest {
         b.start();
         awaitHealth(b, "lacks committed writes");
         assertEquals(numbers(1, 6), serials(b));
+        // A server answers before its voter has started, and a promotion waits for that only a few seconds.
+        Waiting.until(PairStage.LIMIT, () -> !b.control("understudy/check").matches("(?s).*(voter here|\"register\").*"), b::toString);
         control(b, "understudy/promote", "--force");
         awaitSerials(a, numbers(1, 6));
         awaitHealth(a, "discarded");
@@ -186,6 +187,8 @@ class BootOrderTest {
     void aBackupThatWasCutOffNeedsForceAndAClusterManagerDoesNot() throws IOException {
         startPair();
         a.pause();
+        // Health alone does not prove a long silence: a change of connections degrades it too.
+        Waiting.until(PairStage.LIMIT, () -> b.control("understudy/check").contains("got no answer"), b::toString);
         awaitHealth(b, "degraded");
         a.kill();
         String refusal = refusal(b, "understudy/promote");

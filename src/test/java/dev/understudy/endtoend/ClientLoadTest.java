@@ -54,6 +54,7 @@ class ClientLoadTest {
             local.transact("['L']");
             remote.call("monitor_cond", Json.of("['L','m',{'T':[{'where':[false]}]}]")).expectResult();
             remote.call("monitor_cond_change", Json.of("['m','m',{'T':[{'where':[['n','==',1]]}]}]")).expectResult();
+            remote.keepAlive();
 
             String program = "java[" + ProcessHandle.current().pid() + "]";
             JsonNode writer = Json.parse(understudy(server, "clients", "--json", "--sort=transactions").output()).at("/clients/0");

@@ -64,7 +64,7 @@ class ClientTextTest {
         Path socket = directory.resolve("sock");
         try (Program.Running server = Program.of(ServerKind.OURS.server(), file.toString(), "--remote=punix:" + socket, "--remote=db:D,T,remote",
                 "--unixctl=" + directory.resolve("ctl"), "--http=127.0.0.1:" + port).environment("OVS_RUNDIR", directory.toString()).start()) {
-            Waiting.until(LIMIT, () -> Files.exists(socket) && Files.exists(directory.resolve("ctl")), server::toString);
+            Waiting.until(LIMIT, () -> Files.exists(directory.resolve("ctl")) && server.errSoFar().contains("listening on http"), server::errSoFar);
             try (JsonRpcClient stranger = JsonRpcClient.connect(socket); JsonRpcClient writer = JsonRpcClient.connect(socket)) {
                 stranger.replyUnlessClosed(stranger.request("understudy.hello", withText(hello())));
                 writer.transact(withText(Json.of("['D',{'op':'insert','table':'T','row':{'remote':'NAME'}}]")));

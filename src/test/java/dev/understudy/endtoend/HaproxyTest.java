@@ -61,7 +61,9 @@ class HaproxyTest {
     /** Whether a new client that writes is served; a server that is not active any more refuses it until the proxy has noticed. */
     private static boolean isWritten(InetSocketAddress at, int serial) {
         try (Client client = Client.open(at, LIMIT)) {
-            client.send("transact", "['Ledger',{'op':'insert','table':'Entry','row':{'serial':" + serial + "}}]");
+            // The proxy may close the connection after the commit. The delete makes it safe to repeat the write.
+            client.send("transact", "['Ledger',{'op':'delete','table':'Entry','where':[['serial','==',%d]]},".formatted(serial)
+                    + "{'op':'insert','table':'Entry','row':{'serial':%d}}]".formatted(serial));
             return client.reply(LIMIT).committed();
         } catch (IOException e) {
             return false;

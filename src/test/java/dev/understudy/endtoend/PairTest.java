@@ -367,8 +367,9 @@ class PairTest {
         awaitSerials(backup, numbers(1, 10));
         Path memory = Path.of(backup.database() + ".understudy");
         Waiting.until(PairStage.LIMIT, () -> textOf(memory).contains(active.remote()), pair::toString);
-        backup.kill();
+        // In the other order, the active server could drop its backup in between.
         active.kill();
+        backup.kill();
         List<String> nobody = List.of("--sync-from=tcp:127.0.0.1:1");
         backup.start(nobody);
         Waiting.until(PairStage.LIMIT, () -> backup.control("understudy/status").contains("not connected"), backup::toString);

@@ -66,6 +66,11 @@ class ResumeTest {
         }
     }
 
+    /** A cluster's member starts without its database if its election takes long. */
+    private static void awaitAvailable(ServerProcess server) {
+        Waiting.until(LIMIT, () -> server.serves("OVN_Southbound"), server::tail);
+    }
+
     private ServerProcess.Plan south() {
         return ServerProcess.plan(ServerKind.OURS, directory).database(DatabaseFile.create(ServerKind.OURS, directory, "sb", DatabaseFile.SOUTHBOUND));
     }
@@ -180,6 +185,7 @@ class ResumeTest {
             plan.option("relay:OVN_Southbound:" + endpoint.active());
         }
         try (ServerProcess first = ServerProcess.plan(ServerKind.OURS, directory).database(file).listen(endpoint).start()) {
+            awaitAvailable(first);
             // The padding makes the files longer than one part, and keeps a cluster's history in memory.
             transact(first, "{'op':'insert','table':'Address_Set','row':{'name':'busy'}},{'op':'insert','table':'Port_Group','row':{'ports':['set',["
                     + IntStream.range(0, 10_000).mapToObj(i -> "'" + i + "'").collect(Collectors.joining(",")) + "]]}}");
@@ -209,6 +215,7 @@ class ResumeTest {
         (isClustered ? Program.of(tool, "create-cluster", file.toString(), DatabaseFile.SOUTHBOUND.toString(), "tcp:127.0.0.1:" + Ports.free())
                 : Program.of(tool, "create", file.toString(), DatabaseFile.SOUTHBOUND.toString())).output();
         try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).database(file).start()) {
+            awaitAvailable(server);
             String insert = "{'op':'insert','table':'Address_Set','uuid':'00000000-0000-0000-0000-00000000000%d','row':{'name':'%s','addresses':'first'}}";
             List<String> names = List.of("busy", "other", "quiet", "deleted");
             transact(server, IntStream.range(0, names.size()).mapToObj(i -> insert.formatted(i + 1, names.get(i))).collect(Collectors.joining(",")));
@@ -226,6 +233,7 @@ class ResumeTest {
             Program.of("ovs-appctl", "-t", server.control().toString(), "ovsdb-server/compact").output();
             server.kill();
             server.start();
+            awaitAvailable(server);
             assertEquals(missed, since(server, SETS, id).get(2));
 
             server.stop();
@@ -235,6 +243,7 @@ class ResumeTest {
             bytes[bytes.length / 3] ^= 1;
             Files.write(history, bytes);
             server.start();
+            awaitAvailable(server);
             assertFalse(since(server, SETS, id).get(0).asBoolean(), "damage costs a download, and nothing else");
 
             Program.of("ovs-appctl", "-t", server.control().toString(), "ovsdb-server/remove-db", "OVN_Southbound").output();

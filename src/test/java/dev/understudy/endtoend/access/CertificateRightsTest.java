@@ -60,7 +60,8 @@ class CertificateRightsTest {
     void theSourceAppliesTheRoleOfARelaysClient() throws IOException {
         try (Deployment site = new Deployment(directory)) {
             Deployment.Host relay = site.relay(site.first("a", BY_CERTIFICATE).role, List.of());
-            awaitWrite(relay.socket, "control", insert("N", "Flow", "first"));
+            // The relay closes its connections whenever it gets a database.
+            List.of("S", "N").forEach(database -> awaitWrite(relay.socket, "control", insert(database, "Flow", "first")));
             try (JsonRpcClient hypervisor = JsonRpcClient.connect(relay.role, "hv1"); JsonRpcClient local = relay.local()) {
                 assertEquals(DENIED, error(hypervisor, insert("N", "Flow", "forbidden")));
                 assertNull(error(local, insert("N", "Flow", "the role does not stick to the connection")));

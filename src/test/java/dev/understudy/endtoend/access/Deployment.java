@@ -95,6 +95,8 @@ final class Deployment implements AutoCloseable {
                     "unix:" + directory.resolve(name + "b.raft"), founder).output();
         }
         Host leader = new Host("a", options, databases.formatted(home("a")));
+        // A member closes its connections whenever a database becomes available.
+        leader.await(": ok");
         try (JsonRpcClient local = leader.local()) {
             Waiting.until(LIMIT, () -> error(local, RULES) == null, leader::log);
         }

@@ -171,7 +171,7 @@ class ClusterTest {
             cluster.write(listener, 1, 4);
             // Two of those that vote are needed, and there are two.
             cluster.control(leader, "cluster/transfer-leadership", "Ledger");
-            assertEquals((leader + 2) % 3, cluster.leader());
+            Waiting.until(Cluster.LIMIT, () -> cluster.leader() == (leader + 2) % 3, () -> cluster.status(leader));
             cluster.write(listener, 1, 5);
         }
     }

@@ -90,7 +90,7 @@ class SuccessorTest {
             Endpoint port = new Endpoint.Tcp(Ports.free());
             servers.transact(leader, "{'op':'insert','table':'T','row':{'name':'" + port.passive() + "'}}");
             servers.control(leader, "ovsdb-server/add-remote", COLUMN);
-            try (JsonRpcClient _ = watch(JsonRpcClient.connect(port), "D")) {
+            try (JsonRpcClient _ = watch(JsonRpcClient.connect(port), "D").keepAlive()) {
                 assertUnready(servers.server(leader), "has no remote like " + port.passive());
                 assertEquals(leader, servers.leader());
                 assertTrue(servers.control(leader, "understudy/drain", "--force").startsWith("drained: 1 clients"));
@@ -135,7 +135,7 @@ class SuccessorTest {
         ServerProcess a = start(plan("a", create("a", "D")).listen(port).options(tls).option("--ssl-admin-certificates=northd"));
         ServerProcess b = start(plan("b", create("b", "D")).options(tls).option("--ssl-admin-certificates=client").option("--sync-from=" + a.remote()));
         await(b, "understudy/status", "D: ok");
-        try (JsonRpcClient _ = watch(JsonRpcClient.connect(port, "northd"), "D")) {
+        try (JsonRpcClient _ = watch(JsonRpcClient.connect(port, "northd"), "D").keepAlive()) {
             assertReady(a);
             Servers.control(b, "ovsdb-server/add-remote", "ptcp:0:127.0.0.1");
             await(a, "understudy/check", "has no remote like " + port.passive());

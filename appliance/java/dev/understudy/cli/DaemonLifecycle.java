@@ -68,7 +68,10 @@ public final class DaemonLifecycle {
             return;
         }
         try {
-            teardown.add(ControlServer.listen(socket, commands, tape));
+            // A script may send a signal as soon as it sees the socket. The teardown must then wait, or it would leave the file behind.
+            synchronized (teardown) {
+                teardown.add(ControlServer.listen(socket, commands, tape));
+            }
         } catch (IOException | RuntimeException e) {
             String reason = e instanceof FileSystemException ofFile ? SystemError.text(ofFile) : e.getMessage();
             throw new FatalException(socket + ": could not initialize control socket (" + reason + ")", e);

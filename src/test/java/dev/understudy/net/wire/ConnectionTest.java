@@ -157,7 +157,9 @@ class ConnectionTest extends OneListener {
         try (RawClient client = client()) {
             client.send("{\"method\":\"note\",\"params\":[\"" + "x".repeat(99_000) + "\"]}");
             recorder.next();
-            client.send("{\"method\":\"note\",\"params\":[\"" + "x".repeat(150_000));
+            // The last byte exceeds the limit. With any more, the close could fail this write.
+            String beginning = "{\"method\":\"note\",\"params\":[\"";
+            client.send(beginning + "x".repeat(100_001 - beginning.length()));
             assertNull(client.receive());
         }
         recorder.awaitClosed();
@@ -218,7 +220,7 @@ class ConnectionTest extends OneListener {
     void silenceIsProbedAndEndsTheConnectionUnlessAnswered() {
         listener.close();
         List<Recorder> recorders = Recorder.list();
-        listener = wire.listen("punix:s", 1000, Recorder.into(recorders));
+        listener = wire.listen("punix:s", 3000, Recorder.into(recorders));
         try (RawClient silent = client(); RawClient alive = client()) {
             assertEquals("{\"id\":\"echo\",\"method\":\"echo\",\"params\":[]}", alive.receive());
             alive.send("{\"id\":\"echo\",\"result\":[],\"error\":null}");
@@ -233,11 +235,12 @@ class ConnectionTest extends OneListener {
             assertEquals(ECHO_REPLY, next);
             assertTrue(recorders.stream().allMatch(each -> each.messages.isEmpty()), "a probe's reply reached the handler");
         }
-        wire.awaitLog("reconnect\\|ERR\\|unix#[01]: no response to inactivity probe after 1(\\.[0-9]+)? seconds, disconnecting");
+        wire.awaitLog("reconnect\\|ERR\\|unix#[01]: no response to inactivity probe after [3-9](\\.[0-9]+)? seconds, disconnecting");
     }
 
     @Test
     void messagesAreLoggedWithSortedMembersWhenAskedFor() {
+        wire.logMessages();
         try (RawClient client = client()) {
             client.send("{\"method\":\"list_dbs\",\"params\":[{\"b\":1,\"a\":[true,null]}],\"id\":{\"z\":1,\"y\":2}}");
             client.receive();

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,11 +86,16 @@ class ConnectorTest {
             Waiting.until("a refusal", () -> "Connection refused".equals(connector.status().lastError()));
             wire.awaitLog("reconnect\\|INFO\\|tcp:127.0.0.1:" + port + ": connection attempt failed \\(Connection refused\\)$");
             assertFalse(connector.status().isConnected());
+            CompletableFuture<Connector.Status> atLoss;
             try (Listener listener = wire.listen("ptcp:" + port + ":127.0.0.1", Recorder.into(accepted))) {
                 assertTrue(listener.isListening());
-                Waiting.until("a connection", () -> connector.status().isConnected());
+                // A connection that is not accepted yet would be reset.
+                Waiting.until("both ends", () -> made.size() == 1 && accepted.size() == 1);
+                assertTrue(connector.status().isConnected());
+                // The next attempt replaces the error.
+                atLoss = made.getFirst().closed.thenApply(_ -> connector.status());
             }
-            Waiting.until("its loss", () -> "End of file".equals(connector.status().lastError()));
+            assertEquals("End of file", atLoss.join().lastError());
             assertEquals(CloseReason.END_OF_FILE, made.getFirst().awaitClosed());
             assertTrue(connector.status().lastDisconnectedMs() >= connector.status().lastConnectedMs());
         }
@@ -135,7 +141,7 @@ class ConnectorTest {
                         List.of(wire.remote("unix:nowhere"), wire.remote("unix:nor-here"), wire.remote("unix:here")),
                         new RemoteOptions(0, 8000, 48), wire.tls, Recorder.into(made))) {
             assertTrue(listener.isListening());
-            Waiting.until("a connection", () -> connector.status().isConnected());
+            Waiting.until("a connection", () -> connector.status().isConnected() && !made.isEmpty());
             assertEquals("unix:here", connector.remote().text());
             assertEquals("unix:here", made.getFirst().connection.name());
         }

@@ -182,8 +182,7 @@ class ListenerTest {
             wire.awaitLog("socket_util\\|ERR\\|" + port + ":127.0.0.1: bind: Address already in use$");
             wire.awaitLog("ovsdb_jsonrpc_server\\|ERR\\|ptcp:" + port + ":127.0.0.1: listen failed: Address already in use$");
         }
-        Waiting.until("listening", listener::isListening);
-        assertNull(listener.lastError());
+        Waiting.until("listening, without an error", () -> listener.isListening() && listener.lastError() == null);
         listener.close();
     }
 

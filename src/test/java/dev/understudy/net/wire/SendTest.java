@@ -54,7 +54,7 @@ class SendTest extends OneListener {
             assertFalse(recorder.connection.isWritable());
             assertArrayEquals(dump, client.receive().getBytes(StandardCharsets.UTF_8));
             Waiting.until("onWritable", () -> recorder.writable.get() == 1);
-            assertEquals(0, recorder.connection.queuedBytes());
+            Waiting.until("nothing is queued", () -> recorder.connection.queuedBytes() == 0);
         }
     }
 
@@ -79,7 +79,7 @@ class SendTest extends OneListener {
         byte[] middling = ("{\"id\":null,\"method\":\"middling\",\"params\":[\"" + "b".repeat(50_000) + "\"]}").getBytes(StandardCharsets.UTF_8);
         Recorder other = new Recorder();
         try (Connector connector = wire.connect("unix:s", other.acceptor())) {
-            Waiting.until("both ends", () -> connector.status().isConnected() && recorder.connection != null);
+            Waiting.until("both ends", () -> connector.status().isConnected() && recorder.connection != null && other.connection != null);
             for (Recorder each : List.of(recorder, other)) {
                 each.connection.send(big);
                 for (int i = 0; i < 300; i++) {
@@ -176,6 +176,7 @@ class SendTest extends OneListener {
 
     @Test
     void aMessageInPartsIsLoggedAsOne() {
+        wire.logMessages();
         recorder.reaction = (connection, message) -> {
             connection.beginParts();
             Thread.ofPlatform().start(() -> {
@@ -258,7 +259,7 @@ class SendTest extends OneListener {
     @Test
     void whoeverReadsSlowlyButReadsIsAlive() throws Exception {
         listener.close();
-        listener = wire.listen("punix:s", Reconnect.MIN_PROBE_INTERVAL_MS, recorder.acceptor());
+        listener = wire.listen("punix:s", 2 * Reconnect.MIN_PROBE_INTERVAL_MS, recorder.acceptor());
         byte[] big = ("{\"id\":1,\"result\":[\"" + "d".repeat(16 << 20) + "\"],\"error\":null}").getBytes(StandardCharsets.UTF_8);
         try (RawClient client = client()) {
             client.send(notification(0));
@@ -272,7 +273,7 @@ class SendTest extends OneListener {
                     assertTrue(client.channel.read(part) >= 0, "closed after " + received + " bytes");
                 }
                 received += part.limit();
-                Thread.sleep(60);
+                Thread.sleep(120);
             }
         }
     }

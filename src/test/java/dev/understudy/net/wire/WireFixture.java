@@ -35,11 +35,17 @@ final class WireFixture implements AutoCloseable {
             vlog.set(module + ":file:dbg");
             vlog.setRateLimited(module, false);
         }
+        vlog.set("jsonrpc:file:info");
         vlog.set("console:off");
         String problem = vlog.openFile(log);
         if (problem != null) {
             throw new IllegalStateException(problem);
         }
+    }
+
+    /** Logs every message from now on. For a long one that takes seconds, in which inactivity probes expire. */
+    void logMessages() {
+        Vlog.system().set("jsonrpc:file:dbg");
     }
 
     Remote remote(String text) {
@@ -81,5 +87,6 @@ final class WireFixture implements AutoCloseable {
     public void close() {
         loops.close();
         Vlog.system().closeFile();
+        Vlog.system().set("file:info");
     }
 }

@@ -2,6 +2,7 @@ package dev.understudy.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.pair.Waiting;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,7 +38,8 @@ class KernelLocksTest {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             assertEquals(0, KernelLocks.read().owner(file));
             channel.lock();
-            assertEquals(ProcessHandle.current().pid(), KernelLocks.read().owner(file));
+            // The kernel's list takes several reads, and skips an entry if another process releases a lock between them.
+            Waiting.until("the lock is listed", () -> KernelLocks.read().owner(file) == ProcessHandle.current().pid());
         }
     }
 }

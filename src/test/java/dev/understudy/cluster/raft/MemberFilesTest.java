@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -127,12 +128,12 @@ class MemberFilesTest {
         }
     }
 
-    private static void remove(Path place) throws IOException {
-        try (Stream<Path> files = Files.walk(place)) {
-            for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
-                Files.delete(file);
-            }
-        }
+    /** A member that has just been closed may still be saving its {@link DirectoryProof}. */
+    private static void remove(Path place) {
+        Waiting.until(place + " is removed", () -> {
+            FileUtils.deleteFully(place);
+            return true;
+        });
     }
 
     private static void compact(Member[] members, Numbers[] told) throws IOException {
@@ -254,7 +255,7 @@ class MemberFilesTest {
         List<String> lost = new ArrayList<>();
         for (Path file : files) {
             for (State state : State.values()) {
-                Path place = directory.resolve("damaged");
+                Path place = directory.resolve("damaged-" + files.indexOf(file) + "-" + state);
                 copy(now, place);
                 if (damage(state, place, yesterday, file)) {
                     String name = file.subpath(1, file.getNameCount()) + " " + state;

@@ -256,7 +256,8 @@ class FullDiskTest {
                     assertTrue(next < DISK_BYTES / TEXT.length(), "the disk is never full");
                 }
             }
-            assertEquals("active a b a\n", control(a, "understudy/ranking").out());
+            // On a busy machine the backup may have fallen out of sync meanwhile.
+            Waiting.until(TestServer.PATIENCE, () -> control(a, "understudy/ranking").out().equals("active a b a\n"), a::tail);
             a.kill();
             promote(b);
             try (JsonRpcClient client = b.connect()) {

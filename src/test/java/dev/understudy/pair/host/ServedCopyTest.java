@@ -334,7 +334,8 @@ class ServedCopyTest {
         String remotes = "--db=unix:" + backup.server.socket() + ",unix:" + active.server.socket();
         for (int round = 0; round < RACES; round++) {
             copy.serve(new ClientService.Draining(FIRST));
-            Waiting.until(TestServer.PATIENCE, returning.model()::isLeader, () -> "it does not lead");
+            // The model leads a moment before "_Server" is told.
+            backup.expect("drained 0");
             double executed = returning.timings().execute().totalSeconds();
             try (Program.Running tool = Program.of(ServerKind.installed("/usr/bin/ovn-nbctl"), "--no-shuffle-remotes", remotes, "ls-add").start()) {
                 Waiting.until(TestServer.PATIENCE, () -> returning.timings().execute().totalSeconds() > executed, tool::errSoFar);

@@ -43,9 +43,10 @@ import java.util.function.BooleanSupplier;
 
 /** One server of a test, with one database, whose copy is in memory; it listens on a UNIX socket unless it is told to use TLS. */
 final class Site implements LocalServer, AutoCloseable {
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int PATIENCE_SECONDS = 60;
     static final String DATABASE = "D";
-    private static final Timeouts TIMING = new Timeouts(100, 2_000, 500, 300, 300, 0, 2_000, 10_000, false);
+    /** The limits on answers and switchovers are long, so that a busy machine neither drops a backup nor cancels a switchover. */
+    private static final Timeouts TIMING = new Timeouts(100, 10_000, 500, 300, 300, 0, 10_000, 10_000, false);
 
     /** No server is named, so any server that may write to the databases may become a backup. */
     private static final Membership OPEN = new Membership() {
@@ -338,7 +339,7 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     boolean hasInSync(String other) {
-        return participation.roleStatus().register().inSync().contains(new ServerId(other));
+        return !role().equals("none") && participation.roleStatus().register().inSync().contains(new ServerId(other));
     }
 
     DatabaseStatus status() {

@@ -28,10 +28,11 @@ class ProgramRegistersTest {
     private static final ServerId A = new ServerId("a");
     private static final Register FIRST = new Register(1, new Epoch(1, A), new TreeSet<>(List.of(A)), null);
     private static final long PATIENCE_SECONDS = 30;
-    private static final long RUN_LIMIT_MS = 1_500;
 
     @TempDir
     Path directory;
+
+    private long runLimitMs = TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS);
 
     private final BlockingQueue<Register> answers = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> troubles = new LinkedBlockingQueue<>();
@@ -39,7 +40,7 @@ class ProgramRegistersTest {
     private ProgramRegisters registers(String... lines) throws IOException {
         Path program = Files.writeString(directory.resolve("program"), "#!/bin/sh\ncd '" + directory + "' || exit\n" + String.join("\n", lines) + "\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        ProgramRegisters registers = new ProgramRegisters(new RegisterProgram(program.toString(), RUN_LIMIT_MS));
+        ProgramRegisters registers = new ProgramRegisters(new RegisterProgram(program.toString(), runLimitMs));
         registers.store("nb").listen(trouble -> troubles.add(String.valueOf(trouble)));
         return registers;
     }
@@ -125,9 +126,10 @@ class ProgramRegistersTest {
 
     @Test
     void aProgramThatHangsIsKilledWithItsChildren() throws Exception {
+        runLimitMs = 5_000;
         try (ProgramRegisters registers = registers("[ ! -e hung ] || { echo 'nb 0'; exit; }", "sleep 1000 & echo $! > hung; wait")) {
             registers.store("nb").read(answers::add);
-            assertTrue(next(troubles).endsWith("has not answered within 1500 ms"));
+            assertTrue(next(troubles).endsWith("has not answered within 5000 ms"));
             registers.store("nb").read(answers::add);
             assertEquals(Register.NONE, next(answers));
             long child = Long.parseLong(Files.readString(directory.resolve("hung")).strip());

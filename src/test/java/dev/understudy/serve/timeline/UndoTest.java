@@ -269,10 +269,9 @@ class UndoTest {
         assertHas(servers.understudy(0, "backup", copy.toString()).output(), servers.idOf(0, "first"));
         // The first background check has to meet the damage: the pause before the second one is 200 times as long as the first took.
         servers.server(0).stop();
-        servers.server(0).start();
-        servers.idOf(0, "first");
         Path snapshot = servers.archive(0).resolve("0000000001.snapshot.gz");
         Files.write(snapshot, Arrays.copyOf(Files.readAllBytes(snapshot), 30));
+        servers.server(0).start();
         servers.awaitStatus(0, "degraded: the archive is damaged: " + snapshot);
         Waiting.until("there is a new snapshot", () -> Files.exists(snapshot.resolveSibling("0000000002.snapshot.gz")));
         servers.understudy(0, "restore", "--to=" + servers.idOf(0, "first"), "--output=" + directory.resolve("out")).output();

@@ -12,13 +12,13 @@ import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.serve.access.Principal;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -49,7 +49,7 @@ final class Theatre implements AutoCloseable {
 
     /** Runs what it was given when it is told to. */
     static final class Queue implements Executor {
-        final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
         @Override
         public void execute(Runnable task) {

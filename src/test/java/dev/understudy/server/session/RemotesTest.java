@@ -228,7 +228,7 @@ class RemotesTest {
             client.transact("['C',{'op':'insert','table':'Root','row':{}}]");
             server.server.addRemote("db:C,Root,remotes");
             String target = "tcp:127.0.0.1:" + listener.getLocalPort();
-            addRemote(client, "{'target':'" + target + "','max_backoff':1000}");
+            addRemote(client, "{'target':'" + target + "','max_backoff':1000,'inactivity_probe':0}");
             try (Socket peer = listener.accept()) {
                 peer.getOutputStream().write("{\"id\":1,\"method\":\"lock\",\"params\":[\"l\"]}{\"id\":2,\"method\":\"steal\",\"params\":[\"m\"]}"
                         .getBytes(StandardCharsets.UTF_8));

@@ -12,14 +12,18 @@ import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.server.assembly.TestServer;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.LockClient;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,31 +127,41 @@ class SessionTest {
                 awaitMemory(server, "monitors", 1);
                 awaitMemory(server, "triggers", 0);
                 awaitMemory(server, "sessions", 1);
-                assertTrue(steady.call("lock", Json.of("['l3']")).expectResult().get("locked").asBoolean());
+                new LockClient(steady, "l3").acquire("lock");
             }
             awaitMemory(server, "monitors", 0);
         }
     }
 
     @Test
-    void aDatabaseIsRemovedWhileItsContentsAreSent() {
+    void aDatabaseIsRemovedWhileItsContentsAreSent() throws IOException {
         try (TestServer server = TestServer.start(directory, 2)) {
             Path file = server.serve("T", TestServer.SCHEMA);
-            try (JsonRpcClient aware = server.connect(); JsonRpcClient unaware = server.connect(); JsonRpcClient other = server.connect()) {
+            try (UnreadSocket aware = UnreadSocket.connect(server.socket());
+                    JsonRpcClient unaware = server.connect(); JsonRpcClient other = server.connect()) {
                 other.call("set_db_change_aware", Json.of("[true]")).expectResult();
+                unaware.call("list_dbs", Json.of("[]")).expectResult();
                 fill(other, LARGE_ROWS);
-                aware.call("set_db_change_aware", Json.of("[true]")).expectResult();
-                JsonNode waits = aware.request("transact",
-                        Json.of("['T',{'op':'wait','table':'b','where':[],'columns':['v'],'until':'==','rows':[{'v':1}]}]"));
-                JsonNode contents = aware.request("monitor", Json.of("['T','m',{'a':{}}]"));
-                JsonNode after = aware.request("list_dbs", Json.of("[]"));
-                awaitMemory(server, "monitors", 1);
+                aware.send("""
+                        {"id":"aware","method":"set_db_change_aware","params":[true]}
+                        {"id":"waits","method":"transact","params":["T",{"op":"wait","table":"b","where":[],"columns":["v"],"until":"==","rows":[{"v":1}]}]}
+                        {"id":"contents","method":"monitor","params":["T","m",{"a":{}}]}
+                        {"id":"after","method":"list_dbs","params":[]}""");
+                // The rest of the contents waits for this client, however late the removal comes.
+                StringBuilder text = new StringBuilder(aware.readUntil(LONG_TEXT));
                 unaware.request("monitor", Json.of("['T','m',{'a':{}}]"));
                 server.server.removeDatabase("T");
-                assertEquals(LARGE_ROWS, aware.reply(contents).expectResult().get("a").size());
-                assertEquals("[\"_Server\"]", aware.reply(after).expectResult().toString());
-                assertEquals("[\"m\"]", aware.takeNotifications().getFirst().get("params").toString());
-                assertEquals("\"canceled\"", aware.reply(waits).error().toString());
+                while (!Stream.of("_Server", "\"canceled\"").allMatch(part -> text.lastIndexOf(part) >= 0) || text.charAt(text.length() - 1) != '}') {
+                    text.append(aware.awaitFirstBytes());
+                }
+                Map<String, JsonNode> told = new LinkedHashMap<>();
+                Json.MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(text.toString())
+                        .forEachRemaining(message -> told.put(message.get(message.has("method") ? "method" : "id").asText(), message));
+                assertEquals(List.of("aware", "contents", "monitor_canceled", "after"), told.keySet().stream().filter(id -> !id.equals("waits")).toList());
+                assertEquals(LARGE_ROWS, told.get("contents").at("/result/a").size());
+                assertEquals("[\"_Server\"]", told.get("after").get("result").toString());
+                assertEquals("[\"m\"]", told.get("monitor_canceled").get("params").toString());
+                assertEquals("canceled", told.get("waits").get("error").asText());
                 assertTrue(unaware.closedWithin(TestServer.PATIENCE));
                 server.server.addDatabase(file.toString());
                 assertEquals(LARGE_ROWS, other.call("monitor", Json.of("['T','again',{'a':{}}]")).expectResult().get("a").size());
@@ -171,6 +185,7 @@ class SessionTest {
                         Json.of("['T',{'op':'wait','table':'b','where':[],'columns':['v'],'until':'==','rows':[{'v':1}]}]"));
                 awaitMemory(server, "triggers", 1);
                 JsonNode contents = reading.request("monitor", Json.of("['T','r',{'a':{}}]"));
+                awaitMemory(server, "monitors", 3);
                 String schema = TestServer.SCHEMA.replace("\"n\":", "\"more\":{\"type\":\"string\"},\"n\":").replace('\n', ' ');
                 converter.call("convert", Json.of("['T'," + schema + "]")).expectResult();
                 assertEquals("\"canceled\"", aware.reply(waits).error().toString());

@@ -156,10 +156,19 @@ public final class PeerLink {
         connection.send(text);
     }
 
+    private boolean isSpare() {
+        return databases().stream().allMatch(database -> peers.participation(this, database) == null);
+    }
+
+    /** Whether this connection would replace one to a known server. */
+    boolean isSpareFor(PeerLink used) {
+        return isSpare() && used.isKnown() && server().equals(used.server()) && databases().stream().anyMatch(used.databases()::contains);
+    }
+
     /** Whether the other side, which should speak, has been silent for too long. */
     boolean isSilent(long nowMs) {
         // A spare connection carries nothing, though it may have been in use before.
-        if (databases().stream().allMatch(database -> peers.participation(this, database) == null)) {
+        if (isSpare()) {
             speaks = false;
         }
         PeerChannel.Traffic before = traffic;

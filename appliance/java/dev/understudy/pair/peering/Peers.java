@@ -507,7 +507,9 @@ public final class Peers implements Participation.Post, AutoCloseable {
             if (link.isSilent(awakeMs)) {
                 LOG.warn("{}: server {} has stopped responding, disconnecting"
                         + "; check its host and the network", link.connection().name(), link.hello().server());
-                link.close(new CloseReason(CloseReason.Kind.FAILURE, "the peer stopped responding"));
+                // A spare connection would take its place, and wait for a first message without a limit.
+                routes.links().stream().filter(other -> other == link || other.isSpareFor(link))
+                        .forEach(other -> other.close(new CloseReason(CloseReason.Kind.FAILURE, "the peer stopped responding")));
             }
         }
     }

@@ -194,6 +194,21 @@ class PeersTest {
         }
     }
 
+    @Test
+    void aSilentServerLosesItsSpareConnectionToo() throws Exception {
+        try (Site a = Site.active(directory, "a"); Site b = Site.backup(directory, "b")) {
+            b.dial(a);
+            Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
+            a.dial(b);
+            Site.await("both connected twice", () -> a.peers.routes().links().size() == 2 && b.peers.routes().links().size() == 2);
+            a.copy.write("{\"T\":{\"1\":1}}");
+            awaitEqual(a, b);
+            b.peers.routes().link(Site.DATABASE, new ServerId("a")).connection().setPaused(true);
+            a.peers.routes().link(Site.DATABASE, new ServerId("b")).connection().setPaused(true);
+            Site.await("the connection that b has made is replaced", () -> a.accepted.size() > 1);
+        }
+    }
+
     /** Promotion and replacement both depend on whether a backup is connected to its source. */
     @Test
     void aServerCountsAsConnectedWhileOneConnectionReplacesAnother() throws Exception {

@@ -77,14 +77,7 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
     /** What only reads, and what may not do more, is for this server. */
     @Override
     public boolean takesUnseen(PendingTransaction transaction) {
-        boolean writes = transaction.principal().mayWrite(transaction.database().schema()) && !OperationSurvey.changesNothing(transaction.params());
-        boolean fits = transaction.request().text().length <= self.limitBytes();
-        if (writes && !fits && LOG_LIMIT.allows(LOG, Level.WARN)) {
-            LOG.warn("{}: cannot forward a transaction of {} bytes, because the limit is {} bytes, so it fails; "
-                    + "the client must split it, or send it to the active server",
-                    transaction.client().description(), transaction.request().text().length, self.limitBytes());
-        }
-        return writes && fits;
+        return transaction.principal().mayWrite(transaction.database().schema()) && !OperationSurvey.changesNothing(transaction.params());
     }
 
     @Override
@@ -94,7 +87,14 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
             return;
         }
         long lengthBytes = transaction.request().text().length;
-        if (lengthBytes > self.memoryLimitBytes()) {
+        if (lengthBytes > self.limitBytes()) {
+            if (LOG_LIMIT.allows(LOG, Level.WARN)) {
+                LOG.warn("{}: cannot forward a transaction of {} bytes, because the limit is {} bytes, so it fails; "
+                        + "the client must split it, or send it to the active server", transaction.client().description(), lengthBytes, self.limitBytes());
+            }
+            refuse(transaction, "the transaction has " + lengthBytes + " bytes, but a backup forwards at most " + self.limitBytes()
+                    + "; split it, or send it to the active server");
+        } else if (lengthBytes > self.memoryLimitBytes()) {
             refuse(transaction, "the transaction has " + lengthBytes + " bytes, but this server has the memory to forward only " + self.memoryLimitBytes()
                     + "; split it, send it to the active server, or give the servers " + MemoryBudget.LARGER_HEAP);
         } else {

@@ -206,7 +206,9 @@ class ForwardingTest {
                     .replace('\'', '"'));
             assertEquals("syntax error", client.reply(Json.of("0")).expectResult().at("/2/error").asText());
             JsonNode large = transaction(INCREMENT + ",{'op':'comment','comment':'" + "x".repeat(5 << 20) + "'}");
-            assertEquals("not allowed", client.transact(large).at("/0/error").asText());
+            JsonNode error = client.call("transact", large).error();
+            assertEquals("resources exhausted", error.path("error").asText());
+            assertTrue(error.path("details").asText().contains("a backup forwards at most 4194304"), error.toString());
             pair.server(1 - active).awaitLog("cannot forward a transaction of 5");
         }
         pair.transact(1 - active, INCREMENT);

@@ -56,9 +56,9 @@ final class GroupAddresses {
         }
     }
 
-    /** Another member has connected to this address. */
+    /** Another member has connected to this address. A socket that its deadline has closed meanwhile reports the wildcard address, which is ignored. */
     void reachedAt(InetAddress address) {
-        if (!address.isLoopbackAddress() || areOthersLocal) {
+        if (!address.isAnyLocalAddress() && (!address.isLoopbackAddress() || areOthersLocal)) {
             own.complete(address);
         }
     }

@@ -13,14 +13,16 @@ import java.io.IOException;
  * @param name its own name
  * @param incarnation which run of it this is
  * @param members its list of members, as text
- * @param subject for {@link Purpose#QUESTION} the member that it asks about; for {@link Purpose#PROBE} its own name if it is leaving, or
- *        {@link #PROFILE}; else empty
+ * @param subject for {@link Purpose#QUESTION} the member that it asks about; for {@link Purpose#PROBE} its own name if it is leaving,
+ *        {@link #PROFILE} or {@link #PUBLICATION}; else empty
  */
 record Greeting(Purpose purpose, String name, Incarnation incarnation, String members, String subject) {
     /** No greeting is longer. */
     static final int LIMIT_BYTES = 8_192;
     /** The subject of a probe that requests the member's profile. */
     static final String PROFILE = "?";
+    /** The subject of a probe that requests the member's latest publication. */
+    static final String PUBLICATION = "!";
 
     /** The first bytes, with the version of all that is said here. */
     private static final int MAGIC = 0x55_53_47_31;

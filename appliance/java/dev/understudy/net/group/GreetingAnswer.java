@@ -13,9 +13,9 @@ import java.io.IOException;
  * @param incarnation which run of it this is
  * @param isSuspected what it says to a question: whether it cannot reach the member asked about
  * @param refusal why it will have nothing to do with the other, or empty
- * @param profile its settings and faults, if they were requested; else empty
+ * @param content its profile or its publication, if the greeting's subject requested one; else empty
  */
-record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected, String refusal, String profile) {
+record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected, String refusal, String content) {
     /** No answer is longer. */
     static final int LIMIT_BYTES = 60_000;
 
@@ -31,7 +31,7 @@ record GreetingAnswer(String name, Incarnation incarnation, boolean isSuspected,
             out.writeLong(incarnation.low());
             out.writeBoolean(isSuspected);
             out.writeUTF(refusal);
-            out.writeUTF(profile);
+            out.writeUTF(content);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }

@@ -28,7 +28,7 @@ final class GreetingResponder {
         this.complaints = complaints;
     }
 
-    GreetingAnswer answer(Greeting greeting, InetSocketAddress from, Supplier<String> profile) {
+    GreetingAnswer answer(Greeting greeting, InetSocketAddress from, Supplier<String> profile, byte[] publication) {
         String refusal = refusal(greeting);
         if (!refusal.isEmpty()) {
             complaints.about("refused " + greeting.name(), "refused group member " + greeting.name() + " at " + from.getAddress().getHostAddress()
@@ -38,7 +38,11 @@ final class GreetingResponder {
         complaints.settle("refused " + greeting.name());
         compareLists(greeting);
         boolean isSuspected = greeting.purpose() == Greeting.Purpose.QUESTION && suspicion.test(greeting.subject());
-        return new GreetingAnswer(settings.name(), self, isSuspected, "", greeting.subject().equals(Greeting.PROFILE) ? profile.get() : "");
+        return new GreetingAnswer(settings.name(), self, isSuspected, "", switch (greeting.subject()) {
+            case Greeting.PROFILE -> profile.get();
+            case Greeting.PUBLICATION -> PublicationPoll.reply(publication);
+            default -> "";
+        });
     }
 
     private String refusal(Greeting greeting) {
@@ -49,7 +53,7 @@ final class GreetingResponder {
         if (!greeting.incarnation().isOf(name)) {
             return "member " + name + " sent an internal ID that belongs to another name; please report this bug";
         }
-        if (greeting.purpose() != Greeting.Purpose.CHANNEL) {
+        if (greeting.purpose() != Greeting.Purpose.CHANNEL && !greeting.subject().equals(Greeting.PUBLICATION)) {
             return "";
         }
         boolean isOwnName = name.equals(settings.name());

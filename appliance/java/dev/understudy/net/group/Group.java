@@ -36,10 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Group implements GroupView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("group");
 
-    /** How long a member may take to answer when it is asked whether it lives. */
-    static final int PROBE_LIMIT_MS = 700;
-    /** How long taking leave may hold up the server's end. */
-    private static final int LEAVE_LIMIT_MS = 1_500;
     /** How often this server publishes, at most, when nobody says that something changed. */
     private static final int PUBLISH_EVERY_MS = 1_000;
     /** How often it publishes what the others should know already: JGroups may drop a message, as while a member joins. */
@@ -54,6 +50,7 @@ public final class Group implements GroupView, AutoCloseable {
     private static final String FOLLOWS = "understudy replication";
 
     private final GroupSettings settings;
+    private final GroupTimeouts timeouts;
     private final SecretFiles secretFiles;
     private final Secret secret;
     private final Handshake handshake;
@@ -65,6 +62,7 @@ public final class Group implements GroupView, AutoCloseable {
     private final Roster roster;
     private final Links links;
     private final LivenessProbe probe;
+    private final PublicationPoll poll;
     private final Set<Incarnation> asked = ConcurrentHashMap.newKeySet();
     /** When runs answered last that were asked, by {@link System#nanoTime}. */
     private final Map<Incarnation, Long> answered = new HashMap<>();
@@ -74,6 +72,8 @@ public final class Group implements GroupView, AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile JGroupsChannel channel;
     private volatile Supplier<String> profile = () -> "";
+    /** Empty before the first publication. */
+    private volatile byte[] encodedPublication = {};
 
     /** Null until this member listens. */
     private volatile GroupPort door;
@@ -82,8 +82,9 @@ public final class Group implements GroupView, AutoCloseable {
     private volatile String obstacle;
     private Publication published = Publication.NONE;
 
-    private Group(GroupSettings settings, Supplier<TlsEngines> tls, Supplier<Publication> source) throws GroupException {
+    private Group(GroupSettings settings, Supplier<TlsEngines> tls, Supplier<Publication> source, GroupTimeouts timeouts) throws GroupException {
         this.settings = settings;
+        this.timeouts = timeouts;
         this.source = source;
         this.self = Incarnation.of(settings.name(), new SecureRandom());
         this.secretFiles = new SecretFiles(settings.secret());
@@ -94,8 +95,9 @@ public final class Group implements GroupView, AutoCloseable {
         this.worker = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("group").daemon().factory());
         worker.setRemoveOnCancelPolicy(true);
         Greeting greeting = new Greeting(Greeting.Purpose.CHANNEL, settings.name(), self, settings.list(), "");
-        this.links = new Links(handshake, greeting, worker, complaints, run -> ask(run, Suspicion.Cause.CLOSED));
-        this.probe = new LivenessProbe(links, addresses::own, greeting);
+        this.links = new Links(handshake, greeting, timeouts.handshakeMs(), worker, complaints, run -> ask(run, Suspicion.Cause.CLOSED));
+        this.probe = new LivenessProbe(links, addresses::own, greeting, timeouts.handshakeMs());
+        this.poll = new PublicationPoll(roster, probe, this::later, Duration.ofMillis(timeouts.pollAfterMs()));
     }
 
     /**
@@ -106,7 +108,11 @@ public final class Group implements GroupView, AutoCloseable {
      * @throws GroupException when the secret cannot be used, or this server's port is taken
      */
     public static Group open(GroupSettings settings, Supplier<TlsEngines> tls, Supplier<Publication> source) throws GroupException {
-        Group group = new Group(settings, tls, source);
+        return open(settings, tls, source, GroupTimeouts.DEFAULT);
+    }
+
+    static Group open(GroupSettings settings, Supplier<TlsEngines> tls, Supplier<Publication> source, GroupTimeouts timeouts) throws GroupException {
+        Group group = new Group(settings, tls, source, timeouts);
         try {
             group.listen();
         } catch (IOException e) {
@@ -121,7 +127,7 @@ public final class Group implements GroupView, AutoCloseable {
 
     /** For a member that is not running: it can {@link #inquire}, but neither listens nor joins. */
     public static Group outside(GroupSettings settings, Supplier<TlsEngines> tls) throws GroupException {
-        return new Group(settings, tls, () -> Publication.NONE);
+        return new Group(settings, tls, () -> Publication.NONE, GroupTimeouts.DEFAULT);
     }
 
     /** For {@link #open}, where certificates may come and go: presents the server's if it has one, and relies on the secret alone. */
@@ -145,7 +151,8 @@ public final class Group implements GroupView, AutoCloseable {
     private void listen() throws IOException {
         try {
             GreetingResponder reception = new GreetingResponder(settings, self, links, this::suspects, complaints);
-            door = new GroupPort(addresses.listening(), handshake, (greeting, socket) -> answer(reception, greeting, socket), worker, complaints);
+            door = new GroupPort(addresses.listening(), handshake, timeouts.handshakeMs(), (greeting, socket) -> answer(reception, greeting, socket),
+                    worker, complaints);
             addresses.bound(door.getInetAddress());
             obstacle = null;
         } catch (IOException e) {
@@ -169,14 +176,14 @@ public final class Group implements GroupView, AutoCloseable {
         while (addresses.own() == null && !isClosed.get()) {
             // The others may be waiting for a first connection too.
             addresses.others();
-            settings.others().forEach(member -> probe.reach(member, Links.HANDSHAKE_LIMIT_MS));
+            settings.others().forEach(member -> probe.reach(member, timeouts.handshakeMs()));
             Thread.sleep(addresses.own() == null ? RESOLVE_EVERY_MS : 0);
         }
     }
 
     private GreetingAnswer answer(GreetingResponder reception, Greeting greeting, Socket socket) {
         addresses.reachedAt(socket.getLocalAddress());
-        GreetingAnswer answer = reception.answer(greeting, (InetSocketAddress) socket.getRemoteSocketAddress(), profile);
+        GreetingAnswer answer = reception.answer(greeting, (InetSocketAddress) socket.getRemoteSocketAddress(), profile, encodedPublication);
         if (greeting.isGoodbye() && !answer.isRefusal()) {
             later(() -> roster.left(greeting.incarnation()));
         }
@@ -194,10 +201,12 @@ public final class Group implements GroupView, AutoCloseable {
                     run -> ask(run, Suspicion.Cause.SILENT), run -> later(() -> roster.heard(run)));
             channel = made;
             made.setOthers(addresses.others());
-            made.join();
-            worker.scheduleWithFixedDelay(() -> tick(false), 0, PUBLISH_EVERY_MS, TimeUnit.MILLISECONDS);
+            // Before the join, so that polls and probes do not depend on its end.
+            worker.scheduleWithFixedDelay(() -> tick(false), PUBLISH_EVERY_MS, PUBLISH_EVERY_MS, TimeUnit.MILLISECONDS);
             worker.scheduleWithFixedDelay(() -> tick(true), REPEAT_EVERY_MS, REPEAT_EVERY_MS, TimeUnit.MILLISECONDS);
+            worker.scheduleWithFixedDelay(poll::pollOverdue, REPEAT_EVERY_MS, REPEAT_EVERY_MS, TimeUnit.MILLISECONDS);
             worker.scheduleWithFixedDelay(this::listenForSilence, LISTEN_EVERY_MS, LISTEN_EVERY_MS, TimeUnit.MILLISECONDS);
+            made.join();
             while (!isClosed.get()) {
                 if (members().stream().anyMatch(member -> member.presence() != Presence.PRESENT)) {
                     made.setOthers(addresses.others());
@@ -257,12 +266,13 @@ public final class Group implements GroupView, AutoCloseable {
 
     private void read(Incarnation from) {
         byte[] bytes = inbox.remove(from);
+        Optional<String> name = Optional.ofNullable(memberOf(from)).map(MemberAddress::name);
+        name.ifPresent(poll::delivered);
         try {
             roster.told(from, PublicationCodec.decode(bytes, 0, bytes.length));
         } catch (IOException malformed) {
             LOG.warn("ignoring a status report from member {} that this server cannot read ({}); if this repeats, run the same release on both",
-                    settings.members().stream().map(MemberAddress::name).filter(from::isOf).findFirst().orElse("(unknown)"),
-                    malformed instanceof EOFException ? "the message is truncated" : malformed.getMessage());
+                    name.orElse("(unknown)"), malformed instanceof EOFException ? "the message is truncated" : malformed.getMessage());
         }
     }
 
@@ -321,7 +331,8 @@ public final class Group implements GroupView, AutoCloseable {
         if (evenIfKnown || !now.equals(published)) {
             published = now;
             roster.published(now);
-            outbox.put(PublicationCodec.encode(now), channel);
+            encodedPublication = PublicationCodec.encode(now);
+            outbox.put(encodedPublication, channel);
         }
     }
 
@@ -334,7 +345,7 @@ public final class Group implements GroupView, AutoCloseable {
         Thread.ofPlatform().daemon().name("group-probe").start(() -> {
             try {
                 MemberAddress member = memberOf(run);
-                LivenessProbe.Outcome outcome = member == null ? new LivenessProbe.Outcome.NobodyThere() : probe.reach(member, PROBE_LIMIT_MS);
+                LivenessProbe.Outcome outcome = member == null ? new LivenessProbe.Outcome.NobodyThere() : probe.reach(member, timeouts.probeMs());
                 conclude(run, member, cause, outcome, noticed);
             } finally {
                 asked.remove(run);
@@ -450,10 +461,10 @@ public final class Group implements GroupView, AutoCloseable {
         if (member == null || member.isSelf()) {
             return false;
         }
-        return member.presence() == Presence.SUSPECTED || !(probe.reach(member.address(), PROBE_LIMIT_MS) instanceof LivenessProbe.Outcome.Reached);
+        return member.presence() == Presence.SUSPECTED || !(probe.reach(member.address(), timeouts.probeMs()) instanceof LivenessProbe.Outcome.Reached);
     }
 
-    /** Takes leave, for at most {@link #LEAVE_LIMIT_MS}. */
+    /** Takes leave, for at most {@link GroupTimeouts#leaveMs}. */
     @Override
     public void close() {
         if (!isClosed.compareAndSet(false, true)) {
@@ -461,7 +472,7 @@ public final class Group implements GroupView, AutoCloseable {
         }
         Thread leaving = Thread.ofVirtual().name("group-leave").start(this::leave);
         try {
-            leaving.join(Duration.ofMillis(LEAVE_LIMIT_MS));
+            leaving.join(Duration.ofMillis(timeouts.leaveMs()));
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
         }
@@ -489,7 +500,7 @@ public final class Group implements GroupView, AutoCloseable {
         }
         // JGroups may drop that message: its view can lack a member, and closing discards what is not sent yet.
         members().stream().filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT)
-                .map(member -> CompletableFuture.runAsync(() -> probe.sayGoodbye(member.address(), PROBE_LIMIT_MS), Thread::startVirtualThread))
+                .map(member -> CompletableFuture.runAsync(() -> probe.sayGoodbye(member.address(), timeouts.probeMs()), Thread::startVirtualThread))
                 .toList().forEach(CompletableFuture::join);
         joined.leave();
     }

@@ -35,6 +35,7 @@ final class GroupPort extends ServerSocket {
     private static final long ACCEPT_RETRY_MS = 100;
 
     private final Handshake handshake;
+    private final int handshakeMs;
     private final BiFunction<Greeting, Socket, GreetingAnswer> reception;
     private final ScheduledExecutorService timer;
     private final RepeatedWarnings complaints;
@@ -48,9 +49,10 @@ final class GroupPort extends ServerSocket {
      *
      * @param reception answers a member, on a thread that may wait
      */
-    GroupPort(InetSocketAddress own, Handshake handshake, BiFunction<Greeting, Socket, GreetingAnswer> reception, ScheduledExecutorService timer,
-            RepeatedWarnings complaints) throws IOException {
+    GroupPort(InetSocketAddress own, Handshake handshake, int handshakeMs, BiFunction<Greeting, Socket, GreetingAnswer> reception,
+            ScheduledExecutorService timer, RepeatedWarnings complaints) throws IOException {
         this.handshake = handshake;
+        this.handshakeMs = handshakeMs;
         this.reception = reception;
         this.timer = timer;
         this.complaints = complaints;
@@ -126,7 +128,7 @@ final class GroupPort extends ServerSocket {
         InetSocketAddress from = (InetSocketAddress) socket.getRemoteSocketAddress();
         ScheduledFuture<?> deadline;
         try {
-            deadline = timer.schedule(() -> Links.closeQuietly(socket), Links.HANDSHAKE_LIMIT_MS, TimeUnit.MILLISECONDS);
+            deadline = timer.schedule(() -> Links.closeQuietly(socket), handshakeMs, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException ending) {
             Links.closeQuietly(socket);
             return;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 /** The group as one server sees it. Any thread may call; nothing waits. */
 public interface GroupView {
     /** After how long a silence a member is suspected to be gone, at most, in milliseconds. */
-    long SUSPICION_LIMIT_MS = JGroupsChannel.SILENCE_LIMIT_MS + Group.PROBE_LIMIT_MS;
+    long SUSPICION_LIMIT_MS = JGroupsChannel.SILENCE_LIMIT_MS + GroupTimeouts.DEFAULT.probeMs();
 
     /** This server's name. */
     String self();

@@ -22,11 +22,10 @@ import javax.net.ssl.SSLHandshakeException;
 final class Links {
     /** How long a member's host may take to accept a connection. */
     static final int CONNECT_LIMIT_MS = 400;
-    /** How long the other side may take for TLS and its proof; a process that has just started is slow at its first. */
-    static final int HANDSHAKE_LIMIT_MS = 2_000;
 
     private final Handshake handshake;
     private final Greeting greeting;
+    private final int handshakeMs;
     private final ScheduledExecutorService timer;
     private final RepeatedWarnings complaints;
     private final Consumer<Incarnation> onEnd;
@@ -37,9 +36,10 @@ final class Links {
      * @param greeting what this member says on such a connection
      * @param onEnd hears which run of a member has ended a connection; must not wait
      */
-    Links(Handshake handshake, Greeting greeting, ScheduledExecutorService timer, RepeatedWarnings complaints, Consumer<Incarnation> onEnd) {
+    Links(Handshake handshake, Greeting greeting, int handshakeMs, ScheduledExecutorService timer, RepeatedWarnings complaints, Consumer<Incarnation> onEnd) {
         this.handshake = handshake;
         this.greeting = greeting;
+        this.handshakeMs = handshakeMs;
         this.timer = timer;
         this.complaints = complaints;
         this.onEnd = onEnd;
@@ -47,7 +47,7 @@ final class Links {
 
     /** Connects a socket and makes sure of the other side. */
     Handshake.Opened dial(Socket plain, SocketAddress to) throws IOException {
-        Handshake.Opened opened = dial(plain, to, greeting, CONNECT_LIMIT_MS, HANDSHAKE_LIMIT_MS);
+        Handshake.Opened opened = dial(plain, to, greeting, CONNECT_LIMIT_MS, handshakeMs);
         if (opened.answer().isRefusal()) {
             plain.close();
             complaints.about(to.toString(), opened.answer().name() + " at " + text(to) + " refuses this server: " + opened.answer().refusal());

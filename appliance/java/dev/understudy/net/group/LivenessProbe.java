@@ -18,15 +18,17 @@ final class LivenessProbe {
     private final Links links;
     private final Supplier<InetAddress> local;
     private final Greeting greeting;
+    private final int handshakeMs;
 
     /**
      * @param local the address that connections are made from; null for any
      * @param greeting what this member says of itself
      */
-    LivenessProbe(Links links, Supplier<InetAddress> local, Greeting greeting) {
+    LivenessProbe(Links links, Supplier<InetAddress> local, Greeting greeting, int handshakeMs) {
         this.links = links;
         this.local = local;
         this.greeting = greeting;
+        this.handshakeMs = handshakeMs;
     }
 
     /** What came of asking. */
@@ -62,10 +64,15 @@ final class LivenessProbe {
         return dial(member, greeting.with(Greeting.Purpose.QUESTION, subject), limitMs);
     }
 
+    /** Requests a member's latest publication. */
+    Outcome poll(MemberAddress member) {
+        return dial(member, greeting.with(Greeting.Purpose.PROBE, Greeting.PUBLICATION), handshakeMs);
+    }
+
     /** Resolves a member's name again, and returns its profile. */
     String inquire(MemberAddress member) throws IOException {
         HostNames.resolve(member.host());
-        return exchange(member, greeting.with(Greeting.Purpose.PROBE, Greeting.PROFILE), Links.HANDSHAKE_LIMIT_MS).profile();
+        return exchange(member, greeting.with(Greeting.Purpose.PROBE, Greeting.PROFILE), handshakeMs).content();
     }
 
     /** Never waits for the name service: its outage must not make members look dead. */

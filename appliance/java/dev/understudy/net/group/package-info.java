@@ -14,7 +14,8 @@
  * are byte arrays of a format of ours ({@link dev.understudy.net.group.PublicationCodec}); objects are never deserialized.
  *
  * <p>The same connections serve for asking a member directly whether it lives ({@link dev.understudy.net.group.LivenessProbe}), beside JGroups and its views.
- * That confirms a suspicion before anybody is told, and answers another member that asks.
+ * That confirms a suspicion before anybody is told, and answers another member that asks. If JGroups delivers nothing from a member, its publication is
+ * requested in the same way ({@link dev.understudy.net.group.PublicationPoll}).
  *
  * <p>The package knows connections' TLS from {@code wire}; it knows neither OVSDB's messages, nor logs and registers, nor who should be active.
  */

@@ -63,10 +63,8 @@ class CutLinksTest {
             print("cable of a pulled: suspected by b", pulled, b.awaitState("suspicion of a SILENT"));
             print("cable of a pulled: suspected by c", pulled, c.awaitState("suspicion of a SILENT"));
             print("cable of a pulled: a suspects both", pulled, a.awaitState("suspicion of b SILENT", "suspicion of c SILENT"));
-            b.say("ask a");
-            b.await("answers {b=true, c=true}");
-            a.say("ask b");
-            a.await("answers {a=true}");
+            b.awaitAnswers("a", "{b=true, c=true}");
+            a.awaitAnswers("b", "{a=true}");
             long plugged = network.plug(1);
             print("plugged again: a heard by b", plugged, b.awaitState("a present published"));
             print("plugged again: a hears both", plugged, a.awaitState("b present published", "c present published"));
@@ -78,10 +76,8 @@ class CutLinksTest {
     void oneBadLinkIsKnownFromADeadServer() throws Exception {
         long parted = network.part(1, 2);
         print("link of a and b cut: suspected by b", parted, b.awaitState("suspicion of a SILENT"));
-        b.say("ask a");
-        b.await("answers {b=true, c=false}");
-        a.say("ask b");
-        a.await("answers {a=true, c=false}");
+        b.awaitAnswers("a", "{b=true, c=false}");
+        a.awaitAnswers("b", "{a=true, c=false}");
         long united = network.unite(1, 2);
         print("link mended: heard by b", united, b.awaitState("a present published"));
     }

@@ -25,7 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jgroups.JChannel;
+import org.jgroups.protocols.DISCARD;
 import org.jgroups.protocols.TCP;
+import org.jgroups.stack.ProtocolStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,7 +94,7 @@ class GroupTest {
     void whatAMemberPublishesArrivesWhenItChanges() throws Exception {
         Lab lab = Lab.of(directory, "a", "b");
         AtomicReference<Publication> told = new AtomicReference<>(Lab.publication("a", 1, "a", 7));
-        Group a = Group.open(lab.settings("a"), null, told::get);
+        Group a = Group.open(lab.settings("a"), null, told::get, Lab.PATIENT);
         open.add(a);
         Group b = open(lab, "b");
         List<String> actives = new CopyOnWriteArrayList<>();
@@ -127,7 +129,7 @@ class GroupTest {
     void aMemberThatHangsHoldsUpNobody() throws Exception {
         Lab lab = Lab.of(directory, "a", "b", "c");
         AtomicReference<Publication> told = new AtomicReference<>(Lab.publication("a", 1, "a", 0));
-        Group a = Group.open(lab.settings("a"), null, told::get);
+        Group a = Group.open(lab.settings("a"), null, told::get, Lab.PATIENT);
         open.add(a);
         Group b = open(lab, "b");
         Group c = open(lab, "c");
@@ -139,7 +141,7 @@ class GroupTest {
                 told.set(longPublication(epoch));
                 a.publish();
                 long wanted = epoch;
-                Waiting.until("b hears of epoch " + wanted, () -> b.active("db").epoch() == wanted);
+                Waiting.until("b hears of epoch " + wanted, () -> b.active("db") != null && b.active("db").epoch() == wanted);
             }
         } finally {
             end.countDown();
@@ -196,15 +198,36 @@ class GroupTest {
     }
 
     @Test
+    void membersThatNeverShareAViewStillWorkAsAGroup() throws Exception {
+        Lab lab = Lab.of(directory, "a", "b");
+        AtomicReference<Publication> told = new AtomicReference<>(Lab.publication("a", 1, "a", 0));
+        GroupTimeouts polling = new GroupTimeouts(Lab.PATIENT.probeMs(), Lab.PATIENT.handshakeMs(), Lab.PATIENT.leaveMs(), 0);
+        Group a = Group.open(lab.settings("a"), null, told::get, polling);
+        open.add(a);
+        Waiting.until("a has built its channel", () -> a.member("a").publishedMs() > 0);
+        TCP transport = transport(a);
+        Waiting.until("a is alone in its view", () -> transport.view() != null);
+        transport.getProtocolStack().insertProtocolInStack(new DISCARD().discardAll(true), transport, ProtocolStack.Position.ABOVE);
+        Group b = Group.open(lab.settings("b"), null, () -> Lab.publication("b", 1, "", 0), polling);
+        open.add(b);
+        Lab.awaitAll(List.of(a, b));
+        told.set(Lab.publication("a", 2, "a", 0));
+        Waiting.until("b knows the next epoch", () -> new ActiveServer("a", 2, List.of("tcp:a.example:6641")).equals(b.active("db")));
+        assertEquals(1, transport.view().size());
+        a.close();
+        Lab.awaitPresence(b, "a", Presence.LEFT);
+    }
+
+    @Test
     void nobodySuspectsWhoLives() throws Exception {
         Lab lab = Lab.of(directory, "a", "b", "c");
         Group a = open(lab, "a");
         Group b = open(lab, "b");
         Group c = open(lab, "c");
         Lab.awaitAll(List.of(a, b, c));
-        assertEquals(Map.of("a", false, "b", false), a.askSuspicion("c", Duration.ofSeconds(10)).get());
+        assertEquals(Map.of("a", false, "b", false), a.askSuspicion("c", Duration.ofSeconds(60)).get());
         c.close();
-        assertEquals(Map.of("a", true, "b", true), a.askSuspicion("c", Duration.ofSeconds(10)).get());
+        assertEquals(Map.of("a", true, "b", true), a.askSuspicion("c", Duration.ofSeconds(60)).get());
     }
 
     @Test

@@ -21,6 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 /** A list of members on free ports of the loopback, and a secret. */
 final class Lab {
     static final String SECRET = "correct horse battery staple\n";
+    /** Limits that a busy machine does not reach. Polling is off, because it would hide a failure of JGroups. */
+    static final GroupTimeouts PATIENT = new GroupTimeouts(10_000, 10_000, 10_000, Integer.MAX_VALUE);
 
     final Path secret;
     final String list;
@@ -49,7 +51,7 @@ final class Lab {
     }
 
     Group open(String name) throws GroupException {
-        return Group.open(settings(name), null, () -> publication(name, 1, "", 0));
+        return Group.open(settings(name), null, () -> publication(name, 1, "", 0), PATIENT);
     }
 
     /** A new run of a member that answers whoever asks it, and takes no part in JGroups. */
@@ -58,7 +60,7 @@ final class Lab {
         TlsEngines tls = TlsContext.unnamed();
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         Secret known = new Secret(() -> List.of(SECRET.strip().getBytes(StandardCharsets.UTF_8)));
-        GroupPort port = new GroupPort(address(name).lastKnown(), new Handshake(known, () -> tls),
+        GroupPort port = new GroupPort(address(name).lastKnown(), new Handshake(known, () -> tls), PATIENT.handshakeMs(),
                 (greeting, from) -> new GreetingAnswer(name, run, false, greeting.purpose() == Greeting.Purpose.CHANNEL ? "not yet" : "", ""), timer,
                 new RepeatedWarnings());
         port.open(null);

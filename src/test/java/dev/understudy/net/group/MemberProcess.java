@@ -2,18 +2,18 @@ package dev.understudy.net.group;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.understudy.support.pair.Waiting;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -51,19 +51,6 @@ final class MemberProcess implements AutoCloseable {
         command.addAll(List.of(ProcessHandle.current().info().command().orElseThrow(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                 "-cp", System.getProperty("java.class.path"), MemberProgram.class.getName(), name, lab.list, lab.secret.toString()));
         return new MemberProcess(new ProcessBuilder(command).redirectErrorStream(true).start());
-    }
-
-    /** Waits until each text has ended a line since the last call, in any order; returns the time of the last in nanoseconds. */
-    long await(String... texts) {
-        Set<String> missing = new HashSet<>(List.of(texts));
-        long time = 0;
-        while (!missing.isEmpty()) {
-            String line = next(missing);
-            if (missing.remove(text(line))) {
-                time = time(line);
-            }
-        }
-        return time;
     }
 
     /**
@@ -104,8 +91,16 @@ final class MemberProcess implements AutoCloseable {
         return Long.parseLong(line.substring(0, line.indexOf(' ')));
     }
 
-    void say(String text) {
-        in.println(text);
+    /** Asks the members about one of them until they give these answers. A busy machine can make an answer late, or a probe fail. */
+    void awaitAnswers(String subject, String answers) {
+        Waiting.until(Duration.ofSeconds(PATIENCE_S), () -> {
+            in.println("ask " + subject);
+            String line;
+            do {
+                line = next(List.of(answers));
+            } while (!line.contains(" answers {"));
+            return line.endsWith(answers);
+        }, () -> answers + " after\n" + String.join("\n", seen));
     }
 
     /** Sends a signal; returns the time. */

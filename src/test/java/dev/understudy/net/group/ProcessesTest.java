@@ -32,9 +32,9 @@ class ProcessesTest {
         a = start("a");
         b = start("b");
         c = start("c");
-        a.await("b present published", "c present published");
-        b.await("a present published", "c present published");
-        c.await("a present published", "b present published");
+        a.awaitState("b present published", "c present published");
+        b.awaitState("a present published", "c present published");
+        c.awaitState("a present published", "b present published");
     }
 
     @AfterEach
@@ -52,15 +52,14 @@ class ProcessesTest {
     void whoIsKilledIsSuspectedAndComesBack() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             long killed = a.signal("KILL");
-            print("kill -9: suspected by b", killed, b.await("suspicion of a CLOSED"));
-            print("kill -9: suspected by c", killed, c.await("suspicion of a CLOSED"));
-            b.say("ask a");
-            b.await("answers {b=true, c=true}");
+            print("kill -9: suspected by b", killed, b.awaitState("suspicion of a CLOSED"));
+            print("kill -9: suspected by c", killed, c.awaitState("suspicion of a CLOSED"));
+            b.awaitAnswers("a", "{b=true, c=true}");
             long begun = System.nanoTime();
             a = start("a");
-            print("started again: heard by b", begun, b.await("a present published"));
-            print("started again: heard by c", begun, c.await("a present published"));
-            a.await("b present published");
+            print("started again: heard by b", begun, b.awaitState("a present published"));
+            print("started again: heard by c", begun, c.awaitState("a present published"));
+            a.awaitState("b present published");
         }
     }
 
@@ -68,36 +67,34 @@ class ProcessesTest {
     @Test
     void whoIsStartedAgainAndAnswersIsNotMissedAlthoughNoViewHasIt() throws Exception {
         a.signal("KILL");
-        b.await("suspicion of a CLOSED");
-        c.await("suspicion of a CLOSED");
+        b.awaitState("suspicion of a CLOSED");
+        c.awaitState("suspicion of a CLOSED");
         try (AutoCloseable _ = lab.answerOnly("a")) {
-            b.await("a present published");
-            c.await("a present published");
-            b.say("ask a");
-            b.await("answers {b=false, c=false}");
+            b.awaitState("a present published");
+            c.awaitState("a present published");
+            b.awaitAnswers("a", "{b=false, c=false}");
         }
-        b.await("suspicion of a CLOSED");
+        b.awaitState("suspicion of a CLOSED");
     }
 
     @Test
     void aMemberThatIsKilledWhileSilentIsReportedAsClosed() throws Exception {
         a.signal("STOP");
-        b.await("suspicion of a SILENT");
+        b.awaitState("suspicion of a SILENT");
         a.signal("KILL");
-        b.await("suspicion of a CLOSED");
+        b.awaitState("suspicion of a CLOSED");
     }
 
     @Test
     void whoIsStoppedIsSuspectedAndHeardAgain() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             long stopped = a.signal("STOP");
-            print("SIGSTOP: suspected by b", stopped, b.await("suspicion of a SILENT"));
-            print("SIGSTOP: suspected by c", stopped, c.await("suspicion of a SILENT"));
-            b.say("ask a");
-            b.await("answers {b=true, c=true}");
+            print("SIGSTOP: suspected by b", stopped, b.awaitState("suspicion of a SILENT"));
+            print("SIGSTOP: suspected by c", stopped, c.awaitState("suspicion of a SILENT"));
+            b.awaitAnswers("a", "{b=true, c=true}");
             long continued = a.signal("CONT");
-            print("SIGCONT: heard by b", continued, b.await("a present published"));
-            print("SIGCONT: heard by c", continued, c.await("a present published"));
+            print("SIGCONT: heard by b", continued, b.awaitState("a present published"));
+            print("SIGCONT: heard by c", continued, c.awaitState("a present published"));
         }
     }
 

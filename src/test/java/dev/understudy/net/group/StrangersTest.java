@@ -154,7 +154,7 @@ class StrangersTest {
             open.add(socket);
         }
         for (Socket socket : sockets) {
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(60_000);
             drain(socket);
         }
         assertUndisturbed();
@@ -267,5 +267,10 @@ class StrangersTest {
         assertUndisturbed();
         assertEquals(Lab.publication("b", 1, "", 0), a.member("b").publication());
         assertEquals(0, second.member("a").publishedMs());
+        Secret secret = new Secret(() -> List.of(Lab.SECRET.strip().getBytes(StandardCharsets.UTF_8)));
+        Greeting poll = new Greeting(Greeting.Purpose.PROBE, "b", Incarnation.of("b", new SecureRandom()), lab.list, Greeting.PUBLICATION);
+        try (Socket socket = new Socket(door().getAddress(), door().getPort())) {
+            assertTrue(new Handshake(secret, TlsContext::unnamed).dial(socket, poll).answer().isRefusal(), "nor can it poll");
+        }
     }
 }

@@ -31,6 +31,8 @@ final class GroupHost implements AutoCloseable {
 
     /** For clients, or for a witness's HTTP. */
     final int port = Ports.free();
+    private final StringBuilder earlierLogs = new StringBuilder();
+    private List<GroupHost> members = List.of(this);
     private Program.Running running;
 
     GroupHost(Path directory, String name) throws IOException {
@@ -57,6 +59,7 @@ final class GroupHost implements AutoCloseable {
     }
 
     void start(List<GroupHost> group) {
+        members = group;
         boolean isWitness = name.startsWith("w");
         if (!isWitness && Files.notExists(home.resolve("db"))) {
             program("ovsdb-tool", "create", "db", "schema").output();
@@ -105,13 +108,21 @@ final class GroupHost implements AutoCloseable {
     @Override
     public void close() {
         if (running != null) {
+            earlierLogs.append(running.errSoFar()).append("(stopped)\n");
             running.close();
             running = null;
         }
     }
 
+    /** The log of every run on this host. */
+    String log() {
+        return earlierLogs + (running == null ? "" : running.errSoFar());
+    }
+
+    /** This host's name, then the status and log of each member, since the cause of a failure may be on any of them. */
     @Override
     public String toString() {
-        return name + "\n" + control("understudy/status") + (running == null ? "" : running.errSoFar());
+        return name + members.stream().map(host -> "\n---- " + host.name + " ----\n" + host.control("understudy/status") + host.log())
+                .collect(Collectors.joining());
     }
 }

@@ -76,7 +76,11 @@ class GroupLifeTest {
     }
 
     private static void awaitCheck(GroupHost host) {
-        Waiting.until(GroupHost.LIMIT, () -> host.control("understudy/check").startsWith("ok\n"), () -> host.control("understudy/check"));
+        Waiting.until(GroupHost.LIMIT, () -> host.control("understudy/check").startsWith("ok\n"), () -> host.control("understudy/check") + host);
+    }
+
+    private static void awaitCheck(GroupHost host, String finding) {
+        Waiting.until(GroupHost.LIMIT, () -> host.control("understudy/check").contains(finding), () -> finding + " at " + host);
     }
 
     @Test
@@ -92,7 +96,7 @@ class GroupLifeTest {
     void theWitnessFailsItsCheckWhileAServerIsDegraded() {
         String remote = "punix:" + backup.home.resolve("missing/sock");
         backup.control("ovsdb-server/add-remote", remote);
-        Waiting.until("the witness's finding", () -> GROUP.getLast().control("understudy/check").contains("degraded: D is degraded on " + backup.name));
+        awaitCheck(GROUP.getLast(), "degraded: D is degraded on " + backup.name);
         backup.control("ovsdb-server/remove-remote", remote);
         GROUP.forEach(GroupLifeTest::awaitCheck);
     }
@@ -131,7 +135,7 @@ class GroupLifeTest {
         }
         GROUP.forEach(GroupLifeTest::awaitCheck);
         backup.put("secret", first);
-        Waiting.until("the old secret is refused", () -> backup.control("understudy/check").contains("does not accept this server's secret"));
+        awaitCheck(backup, "does not accept this server's secret");
         backup.put("secret", second);
         GROUP.forEach(GroupLifeTest::awaitCheck);
     }
@@ -144,7 +148,7 @@ class GroupLifeTest {
         witness.resolve(NAMES);
         witness.start(GROUP);
         active.awaitStatus("w2 is still a voter, but is not configured as one here");
-        Waiting.until(GroupHost.LIMIT, () -> witness.toString().contains("removed voter w,"), witness::toString);
+        Waiting.until(GroupHost.LIMIT, () -> witness.log().contains("removed voter w,"), witness::toString);
         backup.close();
         active.write(1);
         backup.start(GROUP);

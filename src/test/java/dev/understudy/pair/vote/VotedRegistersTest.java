@@ -81,7 +81,9 @@ class VotedRegistersTest {
                 }
                 int winners = 0;
                 for (Asked each : asked) {
-                    winners += each.answer().get(10, java.util.concurrent.TimeUnit.SECONDS).equals(each.proposed()) ? 1 : 0;
+                    // A change of the leader can leave a proposal unanswered. Repeating it has the same outcome.
+                    Register answer = trio.answerWithin(6_000, each.answer());
+                    winners += each.proposed().equals(answer != null ? answer : trio.propose("a", "nb", each.proposed())) ? 1 : 0;
                 }
                 assertEquals(1, winners);
                 last = trio.read("a", "nb");

@@ -1,5 +1,6 @@
 package dev.understudy.net.group;
 
+import dev.understudy.net.socket.TcpOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -135,7 +136,7 @@ final class GroupPort extends ServerSocket {
         }
         boolean kept = false;
         try {
-            socket.setTcpNoDelay(true);
+            TcpOptions.apply(socket);
             Greeting[] greeting = new Greeting[1];
             GreetingAnswer[] answer = new GreetingAnswer[1];
             var secured = handshake.accept(socket, said -> {

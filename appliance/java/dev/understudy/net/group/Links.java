@@ -1,6 +1,7 @@
 package dev.understudy.net.group;
 
 import dev.understudy.net.socket.SystemErrors;
+import dev.understudy.net.socket.TcpOptions;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,7 +60,7 @@ final class Links {
 
     /** The same with a greeting of another kind; the answer may be a refusal. */
     Handshake.Opened dial(Socket plain, SocketAddress to, Greeting said, int connectLimitMs, int handshakeLimitMs) throws IOException {
-        plain.setTcpNoDelay(true);
+        TcpOptions.apply(plain);
         try {
             plain.connect(to, connectLimitMs);
         } catch (IOException | RuntimeException problem) {

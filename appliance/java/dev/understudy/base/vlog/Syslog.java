@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Syslog {
     /** Lines that may wait for the system log daemon. */
     static final int QUEUE_LIMIT_LINES = 1024;
+    /** A longer line is cut, because the kernel refuses a datagram that exceeds 64 KiB over UDP, or the send buffer of a Unix socket. */
+    static final int DATAGRAM_LIMIT_BYTES = 60_000;
     private static final long DRAIN_LIMIT_MILLIS = 200;
 
     private interface Sender {
@@ -36,10 +39,21 @@ final class Syslog {
             thread = Thread.ofPlatform().daemon().name("syslog").start(this::run);
         }
         pending.incrementAndGet();
-        if (!queue.offer(new Datagram(method, bytes))) {
+        if (!queue.offer(new Datagram(method, cut(bytes)))) {
             pending.decrementAndGet();
             dropped.increment();
         }
+    }
+
+    private static byte[] cut(byte[] utf8) {
+        if (utf8.length <= DATAGRAM_LIMIT_BYTES) {
+            return utf8;
+        }
+        int end = DATAGRAM_LIMIT_BYTES;
+        while ((utf8[end] & 0xc0) == 0x80) { // Within a character.
+            end--;
+        }
+        return Arrays.copyOf(utf8, end);
     }
 
     /** Waits a little for queued lines to leave; for the end of the process. */

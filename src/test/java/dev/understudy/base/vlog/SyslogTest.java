@@ -69,8 +69,19 @@ class SyslogTest {
         }
     }
 
+    @Test
+    void aLineThatExceedsADatagramIsCutBetweenCharacters() throws IOException {
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            socket.setSoTimeout(20_000);
+            vlog.setSyslogMethod("udp:127.0.0.1:" + socket.getLocalPort());
+            vlog.set("PATTERN:syslog:%m");
+            vlog.logger("process").info("x" + "\u00e4".repeat(200_000));
+            assertEquals("<30>x" + "\u00e4".repeat((Syslog.DATAGRAM_LIMIT_BYTES - "<30>x".length()) / 2), receive(socket));
+        }
+    }
+
     private static String receive(DatagramSocket socket) throws IOException {
-        DatagramPacket packet = new DatagramPacket(new byte[9999], 9999);
+        DatagramPacket packet = new DatagramPacket(new byte[1 << 16], 1 << 16);
         socket.receive(packet);
         return new String(packet.getData(), 0, packet.getLength(), StandardCharsets.UTF_8);
     }

@@ -161,9 +161,14 @@ start() {
     export LC_ALL=C.UTF-8
     # On a large host the JVM would turn compressed pointers off, and so reject the archive. This limits the default heap to about 30 GB instead.
     case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xm[sx]* | *HeapSize* | *RAMPercentage*) pointers= ;; *) pointers=-XX:+UseCompressedOops ;; esac
+    # The JVM refuses two collectors, so the user's replaces that of the tools.
+    case ${UNDERSTUDY_JVM_OPTIONS:-} in
+        *+UseG1GC* | *+UseParallelGC* | *+UseZGC* | *+UseShenandoahGC*) collector=-XX:-UseSerialGC ;;
+        *) collector= ;;
+    esac
     # Split at blanks on purpose: options of ours and of the environment, none of which holds a path.
     # shellcheck disable=SC2086
-    set -- $options $pointers ${UNDERSTUDY_JVM_OPTIONS:-} -Dunderstudy.program="$program" -Dunderstudy.bin="$bin" -cp "$jar" "$main_class" "$@"
+    set -- $options $pointers $collector ${UNDERSTUDY_JVM_OPTIONS:-} -Dunderstudy.program="$program" -Dunderstudy.bin="$bin" -cp "$jar" "$main_class" "$@"
     # shellcheck disable=SC3013 # Every sh of Linux knows -nt.
     if [ -d "$build/runtime" ] || [ "$build/$archive" -nt "$jar" ]; then set -- -XX:AOTCache="$build/$archive" -Xlog:aot=off,cds=off "$@"; fi
     [ "$options" != "$server" ] || set -- -XX:OnOutOfMemoryError="'$bin/out-of-memory.sh' %p" "$@"
@@ -186,7 +191,7 @@ tool="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MaxRAMPercentage=70 -
 tool="$tool -Dslf4j.provider=dev.understudy.base.vlog.VlogServiceProvider -Dslf4j.internal.verbosity=WARN"
 
 # With a smaller initial heap, the objects of the class archive would not fit.
-witness="$tool -Xms16m -Xmx64m -XX:MaxDirectMemorySize=32m -XX:+ExitOnOutOfMemoryError"
+witness="$tool -Xms16m -XX:MaxDirectMemorySize=32m -XX:+ExitOnOutOfMemoryError"
 
 # A server's heap starts small, and freed native memory goes back to the system. A server without memory ends at once, so that its supervisor can act.
 server="$common -Xms64m -XX:TrimNativeHeapInterval=5000 -XX:+ExitOnOutOfMemoryError"
@@ -268,6 +273,8 @@ launch() {
         witness)
             read_daemon_options "$@"
             silent=$detaching
+            # An initial heap that is meant for the servers of this host may exceed the limit.
+            case ${UNDERSTUDY_JVM_OPTIONS:-} in *-Xms* | *InitialHeapSize* | *MinHeapSize*) ;; *) witness="$witness -Xmx64m" ;; esac
             start server dev.understudy.cli.witness.WitnessMain "$witness" "$@"
             ;;
         client)

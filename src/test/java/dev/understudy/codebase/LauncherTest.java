@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launchers, copied into a checkout of their own, with a Java that only says how it was called. */
 class LauncherTest {
@@ -203,6 +205,13 @@ class LauncherTest {
                 esac
                 for argument; do echo "<$argument>"; done""".formatted(System.getProperty("java.home"), Repository.ROOT)).toString();
         return run(Map.of("UNDERSTUDY_JAVA", home, "UNDERSTUDY_CONFDIR", directory.toString(), "OVS_RUNDIR", directory.toString()), "instance.sh", "one");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ovsdb-tool, -XX:+UseG1GC", "ovsdb-client, -XX:+UseParallelGC", "ovs-appctl, -XX:+UseZGC", "understudy-witness, -XX:+UseG1GC -Xms96m"})
+    void jvmOptionsThatSuitAServerSuitTheOtherPrograms(String program, String options) throws Exception {
+        Outcome outcome = run(Map.of("UNDERSTUDY_JAVA", System.getProperty("java.home"), "UNDERSTUDY_JVM_OPTIONS", options + " --version"), program);
+        assertEquals(0, outcome.status(), outcome::toString);
     }
 
     @Test

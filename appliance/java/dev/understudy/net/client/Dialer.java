@@ -3,6 +3,7 @@ package dev.understudy.net.client;
 import dev.understudy.base.replay.Tape;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
+import dev.understudy.net.socket.TcpOptions;
 import dev.understudy.net.socket.UnixPath;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsSettings;
@@ -68,7 +69,7 @@ public final class Dialer {
         IOException failure = null;
         for (InetAddress address : InetAddress.getAllByName(place.host())) {
             try {
-                SocketChannel channel = SocketChannel.open(new InetSocketAddress(address, place.port()));
+                SocketChannel channel = TcpOptions.connect(new InetSocketAddress(address, place.port()));
                 return secured(context, remote, channel, place.host());
             } catch (IOException e) {
                 failure = e;
@@ -133,6 +134,7 @@ public final class Dialer {
                 Files.deleteIfExists(((Remote.FilePlace) remote.place()).path());
                 return new RpcConnection("unix#0", new SocketStream(channel));
             }
+            TcpOptions.apply(channel);
             InetSocketAddress caller = (InetSocketAddress) channel.getRemoteAddress();
             String name = (remote.transport() == Remote.Transport.TLS ? "ssl:" : "tcp:") + caller.getAddress().getHostAddress() + ":" + caller.getPort();
             return new RpcConnection(name, secured(context(remote), remote, channel, null));

@@ -1,5 +1,6 @@
 package dev.understudy.net.client;
 
+import dev.understudy.net.socket.TcpOptions;
 import dev.understudy.net.tls.TlsBootstrap;
 import dev.understudy.net.tls.TlsChannel;
 import dev.understudy.net.tls.TlsContext;
@@ -59,7 +60,7 @@ final class TlsStream implements ByteStream {
         } catch (IOException problem) {
             stream.channel.close();
             if (host != null && session.failed(problem)) {
-                return open(context, name, SocketChannel.open(address), host);
+                return open(context, name, TcpOptions.connect(address), host);
             }
             LOG.warn("{}: {}", host == null ? "SSL_accept" : "SSL_connect", TlsErrors.text(problem));
             throw problem instanceof SSLException ? new IOException(RpcConnection.PROTOCOL_ERROR, problem) : problem;

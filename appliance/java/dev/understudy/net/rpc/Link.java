@@ -1,5 +1,6 @@
 package dev.understudy.net.rpc;
 
+import dev.understudy.net.socket.TcpOptions;
 import dev.understudy.net.socket.UnixAddress;
 import dev.understudy.net.tls.TlsChannel;
 import dev.understudy.net.tls.TlsEngines;
@@ -12,7 +13,6 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.StandardProtocolFamily;
-import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -91,9 +91,7 @@ final class Link implements Closeable {
 
     /** @param credentials null for no TLS */
     void greet(Credentials credentials) throws IOException {
-        if (channel.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
-            channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        }
+        TcpOptions.apply(channel);
         out.write(Arrays.copyOf(new byte[] {GREETING, VERSION, (byte) (credentials == null ? 0 : 1)}, GREETING_BYTES));
     }
 

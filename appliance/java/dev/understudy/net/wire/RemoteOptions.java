@@ -2,6 +2,7 @@ package dev.understudy.net.wire;
 
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.socket.Remote.Transport;
+import dev.understudy.net.socket.TcpOptions;
 
 /**
  * How the connections of a remote are kept.
@@ -14,7 +15,7 @@ public record RemoteOptions(int probeIntervalMs, int maxBackoffMs, int dscp) {
     /** The probe interval of network remotes when nothing else is said; UNIX sockets are not probed. */
     public static final int PROBE_INTERVAL_MS = 5000;
     /** The code point when nothing else is said: class selector 6, "internetwork control". */
-    public static final int DSCP = 48;
+    public static final int DSCP = TcpOptions.DSCP;
 
     public RemoteOptions {
         if (dscp < 0 || dscp > 63) {

@@ -5,6 +5,7 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.net.socket.HostNames;
 import dev.understudy.net.socket.Remote;
+import dev.understudy.net.socket.TcpOptions;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsChannel;
 import dev.understudy.net.tls.TlsEngines;
@@ -43,6 +44,7 @@ public final class RemoteProbe {
             return null;
         }
         try (SocketChannel plain = SocketChannel.open()) {
+            TcpOptions.apply(plain);
             plain.socket().connect(new InetSocketAddress(HostNames.resolve(place.host()), place.port()), LIMIT_MS);
             CompletableFuture.delayedExecutor(2 * LIMIT_MS, TimeUnit.MILLISECONDS).execute(() -> abort(plain));
             if (remote.transport() != Remote.Transport.TLS) {

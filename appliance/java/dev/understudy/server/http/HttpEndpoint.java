@@ -1,6 +1,7 @@
 package dev.understudy.server.http;
 
 import dev.understudy.base.memory.MemoryBudget;
+import dev.understudy.net.socket.TcpOptions;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsEngines;
@@ -129,7 +130,7 @@ public final class HttpEndpoint implements AutoCloseable {
         if (port == 0) {
             new ServerBootstrap().group(loop).channel(EpollServerSocketChannel.class).option(ChannelOption.SO_BACKLOG, BACKLOG_CONNECTIONS)
                     .option(ChannelOption.SO_REUSEADDR, true).childOption(ChannelOption.ALLOW_HALF_CLOSURE, true).childHandler(new Initializer())
-                    .bind(settings.address()).addListener((ChannelFuture bound) -> report(bound));
+                    .childOption(ChannelOption.IP_TOS, TcpOptions.TRAFFIC_CLASS).bind(settings.address()).addListener((ChannelFuture bound) -> report(bound));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.understudy.cli;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Where things are by default, as Debian's build of the peer has it, and the environment that overrides it. All paths are absolute. */
@@ -42,6 +43,13 @@ public final class DefaultDirectories {
     /** Log files of instances. */
     public Path instancesLog() {
         return directory("OVS_LOGDIR", "/var/log/understudy");
+    }
+
+    /** The directories as the process of an instance has them. */
+    public DefaultDirectories ofInstances() {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.putAll(Map.of("OVS_RUNDIR", instancesRun().toString(), "OVS_LOGDIR", instancesLog().toString(), "OVS_DBDIR", instancesData().toString()));
+        return new DefaultDirectories(variables);
     }
 
     /** Log files. */

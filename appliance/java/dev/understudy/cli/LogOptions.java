@@ -23,6 +23,11 @@ public final class LogOptions {
         }
     }
 
+    /** Options that are only checked. */
+    public static LogOptions withoutEffect(DefaultDirectories directories, String program) {
+        return new LogOptions(Vlog.unused(), directories, program);
+    }
+
     /** {@code -v} alone, for programs that log to the console only. */
     public Option verbose() {
         return new Option("verbose", 'v', Option.Argument.OPTIONAL, this::setVerbosity, false);
@@ -46,7 +51,7 @@ public final class LogOptions {
     /** {@code --log-file}; without a value to the program's file in the log directory. */
     private void openFile(String name) {
         Path path = name == null ? directories.log().resolve(program + ".log") : Path.of(name);
-        if (vlog.openFile(path.toAbsolutePath()) != null) {
+        if (vlog.isUsed() && vlog.openFile(path.toAbsolutePath()) != null) {
             throw new FatalException("");
         }
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
  */
 public final class Vlog {
     private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
+    private static final LogSink NOWHERE = line -> { };
     private static final Vlog SYSTEM = new Vlog(Vlog::writeToStandardError, System::currentTimeMillis);
 
     /** The form of RFC 5424 that {@code --syslog-target} sends, with the byte order mark that says UTF-8. */
@@ -41,8 +43,8 @@ public final class Vlog {
     private final LogPattern targetPattern = LogPattern.of(TARGET_PATTERN);
     private final LogPattern libcPrefix = LogPattern.of(LIBC_PREFIX);
     private final LogOrigin origin;
-    private final LogSink console;
     private final LongSupplier wallMillis;
+    private LogSink console;
     private SyslogMethod syslogMethod = new SyslogMethod.Libc(SyslogMethod.DEVICE);
     private InetSocketAddress syslogTarget;
     private Path logPath;
@@ -75,6 +77,23 @@ public final class Vlog {
     /** The log of this process, behind all SLF4J loggers. */
     public static Vlog system() {
         return SYSTEM;
+    }
+
+    /** A log to which nothing is written, on which settings can be tried. */
+    public static Vlog unused() {
+        return new Vlog(NOWHERE, System::currentTimeMillis);
+    }
+
+    public boolean isUsed() {
+        return console != NOWHERE;
+    }
+
+    /** Turns this log off, and passes the text of each error to a program that reports them itself. */
+    public void divertErrors(Consumer<String> errors) {
+        set("off");
+        set("PATTERN:console:%m");
+        change(() -> console = line -> errors.accept(new String(line, StandardCharsets.UTF_8).strip()));
+        set("console:err");
     }
 
     private static void writeToStandardError(byte[] bytes) {

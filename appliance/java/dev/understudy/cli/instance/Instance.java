@@ -49,10 +49,11 @@ public record Instance(String name, String kind, List<String> arguments, List<St
                 : "create an empty one with: understudy setup " + name + " --schema=FILE");
     }
 
-    /** The value of an option, or null. */
+    /** The value of an option, or null. The last one counts, as for the server. */
     public String option(String name) {
         String start = "--" + name + "=";
-        return arguments.stream().filter(argument -> argument.startsWith(start)).map(argument -> argument.substring(start.length())).findFirst().orElse(null);
+        return arguments.stream().filter(argument -> argument.startsWith(start)).map(argument -> argument.substring(start.length()))
+                .reduce((_, last) -> last).orElse(null);
     }
 
     /** The directory of its votes, which need not exist; empty if it is in no group. */
@@ -64,13 +65,19 @@ public record Instance(String name, String kind, List<String> arguments, List<St
 
     /** The TCP ports on which it listens when it runs, as far as its options and its databases say. */
     public SortedSet<Integer> ports() {
-        SortedSet<Integer> ports = new TreeSet<>();
+        SortedSet<Integer> ports = memberPorts();
         for (String argument : arguments) {
             Matcher listening = LISTENING.matcher(argument);
             if (listening.matches()) {
                 ports.add(Integer.valueOf(listening.group(1) == null ? listening.group(2) : listening.group(1)));
             }
         }
+        return ports;
+    }
+
+    /** Those of its ports that are for the other members of its group and its clusters. */
+    public SortedSet<Integer> memberPorts() {
+        SortedSet<Integer> ports = new TreeSet<>();
         member().ifPresent(own -> ports.addAll(List.of(own.port(), own.port() + VoteSettings.PORT_OFFSET)));
         if (!kind.equals(WITNESS)) {
             databases().stream().map(Instance::membership).filter(member -> member != null).map(member -> CLUSTER_PORT.matcher(member.localAddress()))

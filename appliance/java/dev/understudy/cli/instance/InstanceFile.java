@@ -1,6 +1,7 @@
 package dev.understudy.cli.instance;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.net.socket.Remote;
 import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,12 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Parses an instance file as people save it: with a byte order mark, Windows line ends, quoted values and trailing comments. */
 final class InstanceFile {
     /** An option and a value with blanks between them, as on a command line. */
     private static final Pattern TWO_WORDS = Pattern.compile("(--[^ \t=]*|-[^ \t=])[ \t]+(.*)", Pattern.DOTALL);
     private static final Pattern COMMENT = Pattern.compile("[ \t]+#.*", Pattern.DOTALL);
+    /** An option without its dashes or with typographic ones, or a remote alone. */
+    private static final Pattern DASHLESS = Pattern.compile("(?!relay:)(\\p{Pd}.*|[A-Za-z][\\w-]*([=:].*|[ \t].*)?)", Pattern.DOTALL);
 
     private InstanceFile() {}
 
@@ -27,10 +31,15 @@ final class InstanceFile {
         } catch (IOException e) {
             throw new FatalException(file + ": " + IoErrors.reason(e));
         }
+        if (Stream.of(lines).allMatch(String::isBlank)) {
+            // An interrupted write leaves such a file. A server of a pair would start without its partner.
+            throw new FatalException(file + " is empty; restore it or, for a standalone server with the default database and socket, add a comment line");
+        }
+        boolean isWitness = Stream.of(lines).anyMatch(line -> COMMENT.matcher(line).replaceFirst("").strip().equals(Instance.WITNESS));
         List<String> words = new ArrayList<>();
         for (int i = 0; i < lines.length; i++) {
             try {
-                words.add(word(lines[i]));
+                words.add(word(lines[i], isWitness));
             } catch (IllegalArgumentException e) {
                 throw new FatalException(file + ", line " + (i + 1) + ": " + e.getMessage());
             }
@@ -39,7 +48,7 @@ final class InstanceFile {
         return words;
     }
 
-    private static String word(String text) {
+    private static String word(String text, boolean isWitness) {
         if (text.contains("\r")) {
             throw new IllegalArgumentException("the line contains a carriage return; save the file with Unix line endings");
         } else if (text.contains("\0")) {
@@ -52,7 +61,17 @@ final class InstanceFile {
             return option(line);
         }
         // A file name may contain what looks like a comment.
-        return Files.exists(Path.of(line)) ? line : value(line);
+        return Files.exists(Path.of(line)) ? line : operand(value(line), isWitness);
+    }
+
+    private static String operand(String word, boolean isWitness) {
+        // A witness creates its directory.
+        boolean isPossible = word.equals(Instance.WITNESS) || word.equals(Instance.MEMBER) || isWitness && word.matches("\\w+") || Files.exists(Path.of(word));
+        if (!isPossible && DASHLESS.matcher(word).matches()) {
+            throw new IllegalArgumentException("'" + word + "' is neither an option nor a file; " + (Remote.looksLikeRemote(word) || word.startsWith("db:")
+                    ? "write --remote=" + word : "an option begins with two hyphens (--), and a JVM option with -J"));
+        }
+        return word;
     }
 
     private static String option(String line) {

@@ -4,9 +4,7 @@ import dev.understudy.cli.ControlClient;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.ProgramExit;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
+import dev.understudy.server.assembly.StoredDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,22 +55,8 @@ public final class InstanceMain {
         }
     }
 
-    /** Whether the server can replace a lost database file: a member from its cluster, a backup from the active server. */
     private static boolean isRepairable(Path database, List<String> arguments) {
-        if (arguments.contains("--no-self-repair")) {
-            return false;
-        }
-        String name = database.getFileName().toString();
-        boolean isBackup = arguments.stream().anyMatch(word -> word.startsWith("--sync-from")) && Files.exists(database.resolveSibling(name + ".understudy"));
-        return isBackup || Files.exists(database.resolveSibling("." + name + ".member")) || hasVersion1Identity(database.resolveSibling(name + ".raft"))
-                || hasVersion1Identity(database.resolveSibling(name + ".raft.d"));
-    }
-
-    private static boolean hasVersion1Identity(Path directory) {
-        try (DirectoryStream<Path> groups = Files.newDirectoryStream(directory, group -> Files.exists(group.resolve("identity")))) {
-            return groups.iterator().hasNext();
-        } catch (IOException e) {
-            return false;
-        }
+        return !arguments.contains("--no-self-repair")
+                && StoredDatabase.isRepairable(database, arguments.stream().anyMatch(word -> word.startsWith("--sync-from")));
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,7 +103,20 @@ public final class Instances {
 
     /** The process of one, or 0 when it does not run. */
     public long process(String name) {
-        return Posix.lockOwner(directories.instancesRun().resolve(name + ".pid"));
+        return Posix.lockOwner(pidfile(name));
+    }
+
+    public Path pidfile(String name) {
+        return directories.instancesRun().resolve(name + ".pid");
+    }
+
+    /** Whether the file of a running instance has changed since its start. A copy may keep its modification time, so this uses its change time. */
+    public boolean isEdited(String name) {
+        try {
+            return ((FileTime) Files.getAttribute(description(name), "unix:ctime")).compareTo(Files.getLastModifiedTime(pidfile(name))) > 0;
+        } catch (IOException noInstance) {
+            return false;
+        }
     }
 
     /**
@@ -112,7 +126,7 @@ public final class Instances {
      */
     public void checkStarted(String name) {
         // One that was killed has left its pidfile; who may not write there cannot tell.
-        Path pidfile = directories.instancesRun().resolve(name + ".pid");
+        Path pidfile = pidfile(name);
         if (!Files.exists(description(name)) || Files.exists(pidfile) && (!Files.isWritable(pidfile) || process(name) != 0)) {
             return;
         }

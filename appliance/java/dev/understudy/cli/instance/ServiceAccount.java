@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The account under which servers run: the user that the packages make, if root sets them up; else whoever does. */
 public final class ServiceAccount {
@@ -28,6 +29,20 @@ public final class ServiceAccount {
             }
         } catch (IOException e) {
             throw new FatalException("the service account " + USER + " does not exist; install the Understudy package, which creates it");
+        }
+    }
+
+    private ServiceAccount(ProgramRunner programs, boolean isOther) {
+        this.programs = programs;
+        this.isOther = isOther;
+    }
+
+    /** The account of a server that has made a file. One that was started by hand may not have the service account. */
+    public static ServiceAccount ofOwner(Path file, ProgramRunner programs) {
+        try {
+            return Files.getOwner(file).getName().equals(USER) ? new ServiceAccount(programs) : new ServiceAccount(programs, false);
+        } catch (IOException stopped) {
+            return new ServiceAccount(programs, false);
         }
     }
 
@@ -51,7 +66,12 @@ public final class ServiceAccount {
     }
 
     private boolean succeeds(String test, Path file) {
-        return programs.succeeds(List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--init-groups", "test", test, file.toString()));
+        return programs.succeeds(command(List.of("test", test, file.toString())));
+    }
+
+    /** Makes a command run under it. */
+    public List<String> command(List<String> words) {
+        return !isOther ? words : Stream.concat(Stream.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--init-groups"), words.stream()).toList();
     }
 
     /** Gives it a file or a directory, but not the target of a link, which it may have made itself. */

@@ -1,5 +1,6 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.base.replay.Tape;
 import dev.understudy.cli.CertificateOptions;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
@@ -17,7 +18,6 @@ import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.Configuration.NamedDatabase;
 import dev.understudy.serve.configuration.ConfigurationFile;
-import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.DatabaseSettings.InFile;
 import dev.understudy.serve.configuration.Durability;
 import dev.understudy.serve.configuration.RemoteSettings;
@@ -26,6 +26,7 @@ import dev.understudy.server.control.Version;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,13 +74,17 @@ final class ServerCommandLine {
      * @throws dev.understudy.cli.EarlyExit at the first that asks for help or version, when it has been answered
      */
     ServerSettings read(List<String> arguments) {
+        return read(arguments, TapeOptions::ofServer);
+    }
+
+    ServerSettings read(List<String> arguments, Function<TapeOptions, Tape> tapes) {
         List<String> operands = new OptionParser(options(), arguments, true).parse();
         Configuration configuration = configuration(operands);
         if (tape.areGiven()) {
             checkThatTapesCan(configuration);
         }
         ConfigurationFile file = file(operands);
-        return new ServerSettings(configuration, file, controlSocket(), daemon, run, tlsNames(), durability, columnDiff, dataConversion, tape.ofServer(),
+        return new ServerSettings(configuration, file, controlSocket(), daemon, run, tlsNames(), durability, columnDiff, dataConversion, tapes.apply(tape),
                 pair.failover(daemon::lasting, () -> databaseFiles(configuration, file)), http.settings(tls, daemon::lasting), clusterSecret(),
                 repairsItself, archive.settings(daemon::lasting), pair.defaultVotes());
     }
@@ -87,8 +92,7 @@ final class ServerCommandLine {
     /** The database files that the server starts with, sorted by name. */
     private static List<Path> databaseFiles(Configuration given, ConfigurationFile file) {
         try {
-            return (file == null ? given : file.read()).databases().entrySet().stream()
-                    .filter(database -> !(database.getValue() instanceof DatabaseSettings.Relay)).map(database -> Path.of(database.getKey())).toList();
+            return (file == null ? given : file.read().configuration()).files();
         } catch (AdministrationException e) {
             throw new FatalException(e.getMessage(), e);
         }
@@ -181,7 +185,8 @@ final class ServerCommandLine {
             throw new FatalException("Databases should be specified in a config file");
         }
         // Relative names mean the same at every reading of the file, wherever this process is then.
-        return new ConfigurationFile(directories.database().resolve(configurationFile), daemon::lasting);
+        return new ConfigurationFile(directories.database().resolve(configurationFile), daemon::lasting,
+                options().stream().filter(Option::yields).map(Option::name).toList());
     }
 
     private TlsNames tlsNames() {

@@ -13,8 +13,8 @@ import dev.understudy.cli.Teardown;
 import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
-import dev.understudy.serve.configuration.ConfigurationFile;
 import dev.understudy.serve.configuration.PairSettings;
+import dev.understudy.serve.configuration.ParsedConfiguration;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Configurator;
 import dev.understudy.server.control.AuditCommands;
@@ -42,6 +42,7 @@ import dev.understudy.server.metrics.ProgramFacts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -154,22 +155,14 @@ final class ServerProgram {
      * @param kept what it had before it crashed, or null when nobody starts it again
      */
     private static Configurator configure(Administration server, ServerSettings settings, RestartConfiguration kept) {
-        if (settings.configurationFile() != null) {
-            Configurator configurator = new Configurator(server, settings.failover(), configuration -> { });
-            load(configurator, read(settings.configurationFile()));
-            return configurator;
-        }
-        Configuration before = kept == null ? null : kept.read();
-        Configurator configurator = new Configurator(server, settings.failover(), kept == null ? configuration -> { } : kept::write);
-        load(configurator, before == null ? settings.configuration() : before);
-        return configurator;
-    }
-
-    private static void load(Configurator configurator, Configuration configuration) {
-        List<String> failures = configurator.start(configuration);
+        boolean isKept = kept != null && settings.configurationFile() == null;
+        Configuration before = isKept ? kept.read() : null;
+        Configurator configurator = new Configurator(server, settings.failover(), isKept ? kept::write : configuration -> { });
+        List<String> failures = configurator.start(before == null ? read(settings) : new ParsedConfiguration(before));
         if (!failures.isEmpty()) {
             throw new FatalException(FAILURE + failures.getFirst());
         }
+        return configurator;
     }
 
     private static void tellWhereNoCertificatesAreShown(Administration server, String source) {
@@ -186,9 +179,9 @@ final class ServerProgram {
         }
     }
 
-    private static Configuration read(ConfigurationFile file) {
+    private static ParsedConfiguration read(ServerSettings settings) {
         try {
-            return file.read();
+            return settings.readConfiguration();
         } catch (AdministrationException e) {
             throw new FatalException(FAILURE + e.getMessage(), e);
         }
@@ -208,7 +201,10 @@ final class ServerProgram {
         commands.add(new Command("understudy/clients", ClientList.USAGE, 0, 3,
                 (options, arguments) -> CommandReply.text(ClientList.answer(server.observation().sessions(), arguments))));
         ClusterCommands.register(commands, server);
-        ReadinessCommands.register(commands, () -> server.check(), () -> server.resetVotes());
+        ReadinessCommands.register(commands, () -> {
+            Optional.ofNullable(settings.configurationFile()).ifPresent(configurator::review);
+            return server.check();
+        }, () -> server.resetVotes());
         AuditCommands.register(commands, () -> server.audits());
         DrainCommands.register(commands, () -> server.drain());
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);

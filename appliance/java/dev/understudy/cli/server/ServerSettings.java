@@ -1,7 +1,6 @@
 package dev.understudy.cli.server;
 
 import dev.understudy.base.replay.Tape;
-import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LogOptions;
@@ -12,6 +11,7 @@ import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.ConfigurationFile;
 import dev.understudy.serve.configuration.Durability;
 import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.configuration.ParsedConfiguration;
 import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.server.http.HttpSettings;
 import java.nio.file.Path;
@@ -40,9 +40,18 @@ import java.util.List;
 public record ServerSettings(Configuration configuration, ConfigurationFile configurationFile, Path unixctl, DaemonOptions daemon, String run, TlsNames tls,
         Durability durability, boolean columnDiff, boolean dataConversion, Tape tape, FailoverSettings failover, HttpSettings http, SecretFiles clusterSecret,
         boolean repairsItself, ArchiveSettings archive, VoteDirectory votes) {
-    /** Reads a command line without starting a server. */
+    /** Reads a command line without starting a server, a log or a recording. */
     public static ServerSettings read(String program, DefaultDirectories directories, List<String> arguments) {
-        return new ServerCommandLine(program, directories, new LogOptions(Vlog.system(), directories, program)).read(arguments);
+        return new ServerCommandLine(program, directories, LogOptions.withoutEffect(directories, program)).read(arguments, _ -> Tape.NONE);
+    }
+
+    /**
+     * The remotes and databases, from the file if there is one.
+     *
+     * @throws dev.understudy.serve.configuration.AdministrationException if the file is unreadable or malformed
+     */
+    public ParsedConfiguration readConfiguration() {
+        return configurationFile == null ? new ParsedConfiguration(configuration) : configurationFile.read();
     }
 
     /** Takes possession of the directory of the votes. Call once the process has its final user. */

@@ -180,9 +180,11 @@ final class ServerCommands {
         try {
             instances.checkStarted(server);
         } catch (FatalException stopped) {
-            return PlainText.block(new StoppedInstanceCheck(instances.read(server), directories).run(stopped.getMessage()).reply(isJson));
+            return PlainText.block(new InstanceCheck(server, directories).ofStopped(stopped.getMessage()).reply(isJson));
         }
-        return isJson ? answer(server, "understudy/check", JSON) : answer(server, "understudy/check");
+        String reply = isJson ? answer(server, "understudy/check", JSON) : answer(server, "understudy/check");
+        return reply.startsWith(Health.BROKEN.word()) ? reply
+                : new InstanceCheck(server, directories).ofRunning().map(report -> PlainText.block(report.reply(isJson))).orElse(reply);
     }
 
     /** The server that was named; else all of this machine, the one that was started by hand before the instances. */

@@ -1,6 +1,5 @@
 package dev.understudy.cli.witness;
 
-import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DaemonOptions;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.LogOptions;
@@ -25,7 +24,7 @@ public record WitnessSettings(GroupSettings group, Electorate electorate, Path d
         TlsSettings tls, HttpSettings http) {
     /** Reads a command line without starting a witness. */
     public static WitnessSettings read(String program, DefaultDirectories directories, List<String> arguments) {
-        return new WitnessOptions(program, directories, new LogOptions(Vlog.system(), directories, program)).read(arguments);
+        return new WitnessOptions(program, directories, LogOptions.withoutEffect(directories, program)).read(arguments);
     }
 
     public boolean hasCertificates() {

@@ -1,7 +1,9 @@
 package dev.understudy.serve.configuration;
 
 import dev.understudy.serve.role.CommitPolicy;
+import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,6 +45,11 @@ public record Configuration(SortedMap<String, RemoteSettings> remotes, SortedMap
         }
     }
 
+    /** The database files, sorted by name. */
+    public List<Path> files() {
+        return databases.keySet().stream().filter(name -> !(databases.get(name) instanceof DatabaseSettings.Relay)).map(Path::of).toList();
+    }
+
     /** The same with one remote more, or with other settings of one. */
     public Configuration withRemote(String remote, RemoteSettings settings) {
         return new Configuration(changed(remotes, map -> map.put(remote, settings)), databases, pairs, sync);
@@ -56,6 +63,12 @@ public record Configuration(SortedMap<String, RemoteSettings> remotes, SortedMap
     /** The same with one database more, or with other settings of one. */
     public Configuration withDatabase(String name, DatabaseSettings settings) {
         return new Configuration(remotes, changed(databases, map -> map.put(name, settings)), pairs, sync);
+    }
+
+    /** The same, with all that another configuration says of one database. */
+    public Configuration withDatabaseOf(Configuration other, String name) {
+        return new Configuration(remotes, changed(databases, map -> map.put(name, other.databases.get(name))),
+                changed(pairs, map -> map.compute(name, (_, _) -> other.pairs.get(name))), sync);
     }
 
     /** The same without one of its databases. */

@@ -4,6 +4,7 @@ import dev.understudy.store.disk.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -11,14 +12,15 @@ import java.util.function.UnaryOperator;
  *
  * @param path its full name
  * @param fileNames turns names of database files as they are written into those to be used
+ * @param options the names of command-line options that an operator may put into the file by mistake
  */
-public record ConfigurationFile(Path path, UnaryOperator<String> fileNames) {
+public record ConfigurationFile(Path path, UnaryOperator<String> fileNames, List<String> options) {
     /**
      * Reads the file as it is now.
      *
      * @throws AdministrationException naming the file and what is wrong with it
      */
-    public Configuration read() {
+    public ParsedConfiguration read() {
         byte[] text;
         try {
             text = Files.readAllBytes(path);
@@ -26,9 +28,15 @@ public record ConfigurationFile(Path path, UnaryOperator<String> fileNames) {
             throw new AdministrationException(IoErrors.of(path + ": reading the configuration failed", e).getMessage(), e);
         }
         try {
-            return ConfigurationReader.read(text, fileNames);
+            ParsedConfiguration parsed = ConfigurationReader.read(text, fileNames, options);
+            return new ParsedConfiguration(parsed.configuration(), parsed.misplaced().stream().map(this::named).toList(),
+                    parsed.ignored().stream().map(this::named).toList());
         } catch (AdministrationException e) {
-            throw new AdministrationException("configuration in " + path + ": " + e.getMessage(), e);
+            throw new AdministrationException(named(e.getMessage()), e);
         }
+    }
+
+    private String named(String message) {
+        return "configuration in " + path + ": " + message;
     }
 }

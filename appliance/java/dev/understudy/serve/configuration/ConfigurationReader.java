@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -27,6 +28,8 @@ public final class ConfigurationReader {
     /** The member with what only Understudy knows: Open vSwitch's server passes over members that it does not know, but not within those that it does. */
     static final String EXTENSIONS = "understudy";
 
+    /** How deep an unknown member is searched for settings. */
+    private static final int SEARCH_LIMIT_LEVELS = 3;
     private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);
 
     private final JsonReader reader;
@@ -34,13 +37,20 @@ public final class ConfigurationReader {
     private final SortedMap<String, RemoteSettings> remotes = new TreeMap<>();
     private final SortedMap<String, DatabaseSettings> databases = new TreeMap<>();
     private final SortedMap<String, PairOptions> pairs = new TreeMap<>();
+    private final SettingNames settingNames;
+    private final List<String> misplacedSettings = new ArrayList<>();
+    private final List<String> ignored = new ArrayList<>();
     private SyncSettings sync = SyncSettings.NONE;
     /** A restriction that belongs to no remote, and so may be meant for any; or null. */
     private String misplaced;
+    /** The line of the text at the offset {@link #counted}. */
+    private int line = 1;
+    private int counted;
 
-    private ConfigurationReader(byte[] text, UnaryOperator<String> fileNames) {
+    private ConfigurationReader(byte[] text, UnaryOperator<String> fileNames, List<String> options) {
         this.reader = new JsonReader(withoutByteOrderMark(text));
         this.fileNames = fileNames;
+        this.settingNames = new SettingNames(options);
     }
 
     /** Some editors begin a file with a mark that says that it is UTF-8. */
@@ -56,16 +66,41 @@ public final class ConfigurationReader {
      * @throws AdministrationException saying what is wrong
      */
     public static Configuration read(byte[] text, UnaryOperator<String> fileNames) {
-        try {
-            return new ConfigurationReader(text, fileNames).read();
-        } catch (JsonException e) {
-            throw new AdministrationException("not JSON: " + e.getMessage(), e);
-        } catch (OvsdbException e) {
-            throw new AdministrationException(e.getMessage(), e);
-        }
+        return read(text, fileNames, List.of()).configuration();
     }
 
-    private Configuration read() {
+    /** @param options the names of command-line options, which are misplaced in the text */
+    static ParsedConfiguration read(byte[] text, UnaryOperator<String> fileNames, List<String> options) {
+        return new ConfigurationReader(text, fileNames, options).read();
+    }
+
+    private ParsedConfiguration read() {
+        try {
+            readMembers();
+        } catch (JsonException e) {
+            throw new AdministrationException("not JSON: " + located(e.getMessage()), e);
+        } catch (OvsdbException | AdministrationException e) {
+            throw new AdministrationException(located(e.getMessage()), e);
+        }
+        checkPairs();
+        if (misplaced != null) {
+            remotes.replaceAll((_, _) -> RemoteSettings.closed("in the configuration file, \"" + misplaced + "\" is outside the options of any remote"));
+        }
+        return new ParsedConfiguration(new Configuration(remotes, databases, pairs, sync.withBackup(sync.backup())), misplacedSettings, ignored);
+    }
+
+    /** Adds the line that the reader has reached, in place of an offset. */
+    private String located(String message) {
+        for (; counted < reader.position(); counted++) {
+            line += reader.text()[counted] == '\n' ? 1 : 0;
+        }
+        for (; counted > reader.position(); counted--) {
+            line -= reader.text()[counted - 1] == '\n' ? 1 : 0;
+        }
+        return message.replaceFirst(" at byte \\d+$", "") + " (line " + line + ")";
+    }
+
+    private void readMembers() {
         if (reader.peek() != JsonToken.OBJECT) {
             throw new AdministrationException("must be a JSON object");
         }
@@ -95,23 +130,49 @@ public final class ConfigurationReader {
         if (!hasRemotes || !hasDatabases) {
             throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing; add it (its value may be null)");
         }
-        checkPairs();
-        if (misplaced != null) {
-            remotes.replaceAll((_, _) -> RemoteSettings.closed("in the configuration file, \"" + misplaced + "\" is outside the options of any remote"));
-        }
-        sync = sync.withBackup(sync.backup());
-        return new Configuration(remotes, databases, pairs, sync);
     }
 
+    /** A member that contains a setting is misplaced too, whatever its own name. */
     private void skip(String member) {
-        noteIgnored(member);
-        reader.skipValue();
+        String what = located("\"" + member + "\" has no effect");
+        noteRestriction(member);
+        String advice = settingNames.advice(member);
+        String inner = skipValue(0);
+        if (advice == null && inner == null) {
+            ignored.add(what);
+        } else {
+            misplacedSettings.add(what + "; " + (advice == null ? inner : advice));
+        }
     }
 
-    private void noteIgnored(String member) {
+    /** Returns the advice for the first of Understudy's own settings in the value, or null. */
+    private String skipValue(int depth) {
+        if (reader.peek() != JsonToken.OBJECT || depth == SEARCH_LIMIT_LEVELS) {
+            reader.skipValue();
+            return null;
+        }
+        List<String> advice = new ArrayList<>();
+        reader.beginObject();
+        while (reader.nextMember()) {
+            String name = reader.name();
+            advice.add(SettingNames.isOfPair(name) ? settingNames.advice(name) : null);
+            advice.add(skipValue(depth + 1));
+        }
+        return advice.stream().filter(Objects::nonNull).findFirst().orElse(null);
+    }
+
+    private void noteRestriction(String member) {
         if (RemoteSettings.looksLikeRestriction(member)) {
             misplaced = member;
         }
+    }
+
+    private RemoteOptionsReader optionsOf(String owner, boolean forClients) {
+        return new RemoteOptionsReader(forClients, (member, problem) -> {
+            String what = located("configuration of " + owner + ": \"" + member + "\" " + problem);
+            noteRestriction(member);
+            (SettingNames.isOfPair(member) ? misplacedSettings : ignored).add(what);
+        });
     }
 
     private String string(String member) {
@@ -161,7 +222,7 @@ public final class ConfigurationReader {
             skip(target);
             return;
         }
-        RemoteOptionsReader options = new RemoteOptionsReader("remote \"" + target + "\"", true, this::noteIgnored);
+        RemoteOptionsReader options = optionsOf("remote \"" + target + "\"", true);
         options.read(reader);
         remotes.merge(target, options.settings(), ConfigurationReader::repeated);
     }
@@ -271,7 +332,7 @@ public final class ConfigurationReader {
         while (reader.nextMember()) {
             several = source != null;
             String target = reader.name();
-            RemoteOptionsReader options = new RemoteOptionsReader("source \"" + target + "\" of database \"" + database + "\"", false, this::noteIgnored);
+            RemoteOptionsReader options = optionsOf("source \"" + target + "\" of database \"" + database + "\"", false);
             options.read(reader);
             source = new SourceSettings(target, options.connection());
         }

@@ -4,21 +4,18 @@ import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.BiConsumer;
 
-/** Reads the options of one remote. A mistake that may hide a restriction is a {@linkplain RemoteSettings#fault fault}; any other is logged and ignored. */
+/** Reads the options of one remote. A mistake that may hide a restriction is a {@linkplain RemoteSettings#fault fault}; any other is reported and ignored. */
 final class RemoteOptionsReader {
+    static final Set<String> CONNECTION_OPTIONS = Set.of("max-backoff", "inactivity-probe", "dscp");
+
     private static final int DSCP_LIMIT = 63;
-    private static final Set<String> CONNECTION_OPTIONS = Set.of("max-backoff", "inactivity-probe", "dscp");
     private static final String IN_FILE = "in the configuration file, ";
     private static final String NO_OBJECT = "its options must be an object or null";
-    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
 
-    private final String owner;
     private final boolean forClients;
-    private final Consumer<String> ignored;
+    private final BiConsumer<String, String> ignored;
     private final Set<String> restrictions = new HashSet<>();
     private Integer maxBackoffMs;
     private Integer probeIntervalMs;
@@ -30,12 +27,10 @@ final class RemoteOptionsReader {
     /**
      * Makes a reader that has read nothing.
      *
-     * @param owner whose options they are, for messages
      * @param forClients whether the remote brings clients, for which there are more options
-     * @param ignored is given the name of each member that has no effect
+     * @param ignored is given the name of each member that has no effect, and the reason
      */
-    RemoteOptionsReader(String owner, boolean forClients, Consumer<String> ignored) {
-        this.owner = owner;
+    RemoteOptionsReader(boolean forClients, BiConsumer<String, String> ignored) {
         this.forClients = forClients;
         this.ignored = ignored;
     }
@@ -51,7 +46,7 @@ final class RemoteOptionsReader {
             if (forClients) {
                 fault = NO_OBJECT;
             } else {
-                LOG.warn("configuration of {}: must be an object or null; using the default options", owner);
+                ignored.accept("options", "must be an object or null; using the defaults");
             }
             reader.skipValue();
         } else {
@@ -72,7 +67,6 @@ final class RemoteOptionsReader {
         } else if (forClients && !CONNECTION_OPTIONS.contains(name.replace('_', '-'))) {
             readRestriction(reader, name);
         } else {
-            ignored.accept(name);
             passOver(reader, name, "is not a known option; ignoring it; " + options());
         }
     }
@@ -112,17 +106,13 @@ final class RemoteOptionsReader {
         if (isInteger && reader.longValue() >= 0 && reader.longValue() <= limit) {
             return (int) reader.longValue();
         }
-        complain(name, "must be an integer in the range 0 to " + limit + "; using the default");
+        ignored.accept(name, "must be an integer in the range 0 to " + limit + "; using the default");
         return otherwise;
     }
 
     private void passOver(JsonReader reader, String name, String problem) {
-        complain(name, problem);
+        ignored.accept(name, problem);
         reader.skipValue();
-    }
-
-    private void complain(String name, String problem) {
-        LOG.warn("configuration of {}: \"{}\" {}", owner, name, problem);
     }
 
     ConnectionSettings connection() {

@@ -28,6 +28,12 @@ public record TlsNames(String privateKey, String certificate, String caCert, boo
     /** No TLS at all. */
     public static final TlsNames NONE = new TlsNames(null, null, null, false, null, null, null, null, null, null, null, null);
 
+    /** The settings that come from a database. */
+    public Stream<String> columns() {
+        return Stream.of(privateKey, certificate, caCert, protocols, ciphers, ciphersuites, serverName)
+                .filter(name -> name != null && ColumnName.looksLike(name));
+    }
+
     /** The TLS between the members of a group. Certificates that a database names are optional there, because a new copy is empty. */
     public Supplier<TlsEngines> forGroup(Tls tls) {
         boolean isFromDatabase = Stream.of(privateKey, certificate, caCert).anyMatch(name -> name != null && name.startsWith("db:"));

@@ -7,6 +7,7 @@ import dev.understudy.pair.host.PromotionRanking;
 import dev.understudy.pair.host.SyncState;
 import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.PairSettings;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -104,6 +106,17 @@ public interface Administration extends AutoCloseable {
      * @throws AdministrationException such as {@code "db:x,y,z": no database named x}
      */
     void checkTlsNames();
+
+    /**
+     * Checks a configuration that is to replace the present one. Changes nothing.
+     *
+     * @param kept the entries of the configuration whose databases stay open
+     * @param closed the names of the databases that would be closed
+     */
+    ConfigurationCheck.Result examine(Configuration wanted, Set<String> kept, Set<String> closed);
+
+    /** Makes the server degraded for these faults of its configuration file, in place of earlier ones. */
+    void setConfigurationFaults(List<String> faults);
 
     /** The configured remotes in byte order, {@code db:} ones as given. */
     List<String> listRemotes();

@@ -3,6 +3,7 @@ package dev.understudy.server.assembly;
 import dev.understudy.pair.host.SyncState;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
+import dev.understudy.serve.configuration.ConfigurationFile;
 import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.DatabaseSettings.ActiveBackup;
 import dev.understudy.serve.configuration.DatabaseSettings.FileKind;
@@ -10,24 +11,31 @@ import dev.understudy.serve.configuration.DatabaseSettings.InFile;
 import dev.understudy.serve.configuration.DatabaseSettings.Relay;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.PairSettings;
+import dev.understudy.serve.configuration.ParsedConfiguration;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.configuration.SyncSettings;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Brings a server from the configuration that it has to another one: closes what is not wanted any more, opens what is missing, and leaves the
- * rest alone but for settings that can change while it runs. What cannot be done is left out, and everything else is done nevertheless.
+ * rest alone but for settings that can change while it runs. A reload is checked whole first, and undone if a step fails nevertheless.
  * Any thread may call.
  */
 public final class Configurator {
@@ -48,15 +56,6 @@ public final class Configurator {
      * @param isOfDatabase whether a database is missing, or not as it should be
      */
     private record Failure(String what, String reason, boolean isOfDatabase) {}
-
-    private enum Occasion {
-        /** One thing is changed. */
-        CHANGE,
-        /** Remotes that stay must be possible still: a database in which one was named may have gone. */
-        RELOAD,
-        /** No remote is opened if a database fails: a server that runs may have its lock, and would lose its unix sockets to this one. */
-        START
-    }
 
     /**
      * Takes a server that serves nothing yet.
@@ -92,7 +91,7 @@ public final class Configurator {
      */
     public synchronized void change(UnaryOperator<Configuration> change) {
         forgetLost();
-        throwAny(configure(change.apply(present), Occasion.CHANGE));
+        throwAny(configure(change.apply(present), false));
     }
 
     /**
@@ -107,7 +106,7 @@ public final class Configurator {
                 pairs.remove(name);
             }
         });
-        throwAny(configure(present.withSync(present.sync().withBackup(backup)), Occasion.CHANGE));
+        throwAny(configure(present.withSync(present.sync().withBackup(backup)), false));
     }
 
     /** Leaves out the databases that the server has ceased to serve of its own accord, as it does when it is removed from a cluster. */
@@ -128,15 +127,124 @@ public final class Configurator {
         }
     }
 
-    /** Goes to a whole configuration; what cannot be done is logged, and returned one reason each. */
-    public synchronized List<String> load(Configuration wanted) {
-        forgetLost();
-        return logged(configure(wanted, Occasion.RELOAD));
+    /** Gives a new server its configuration. Returns the reasons why it must not start, which are logged too. */
+    public synchronized List<String> start(ParsedConfiguration wanted) {
+        Stream.concat(wanted.misplaced().stream(), wanted.ignored().stream()).forEach(remark -> LOG.warn("{}", remark));
+        server.setConfigurationFaults(wanted.misplaced());
+        return logged(configure(wanted.configuration(), true));
     }
 
-    /** The same for a server that ends if anything cannot be done. */
-    public synchronized List<String> start(Configuration wanted) {
-        return logged(configure(wanted, Occasion.START));
+    /** Applies the file as it is now, or else changes nothing. Returns the faults, which are logged, and keep the server degraded. */
+    public synchronized List<String> reload(ConfigurationFile file) {
+        return reported(file, (wanted, check) -> {
+            wanted.ignored().forEach(remark -> LOG.warn("{}", remark));
+            List<String> faults = changeDatabases(wanted.configuration(), check.names());
+            return faults.isEmpty() ? configure(wanted.configuration(), false).stream().map(Failure::reason).toList() : faults;
+        });
+    }
+
+    /** Only reports the faults that a reload of the file would find. */
+    public synchronized void review(ConfigurationFile file) {
+        reported(file, (_, _) -> List.of());
+    }
+
+    /** @param use runs if the file passes the check, and returns its own faults */
+    private List<String> reported(ConfigurationFile file, BiFunction<ParsedConfiguration, ConfigurationCheck.Result, List<String>> use) {
+        forgetLost();
+        List<String> faults = new ArrayList<>();
+        try {
+            ParsedConfiguration wanted = file.read();
+            Set<String> kept = names.keySet().stream().filter(name -> stays(name, wanted.configuration())).collect(Collectors.toSet());
+            ConfigurationCheck.Result check = server.examine(wanted.configuration(), kept,
+                    names.keySet().stream().filter(name -> !kept.contains(name)).map(names::get).collect(Collectors.toSet()));
+            faults.addAll(wanted.misplaced());
+            faults.addAll(check.faults());
+            if (faults.isEmpty()) {
+                faults.addAll(use.apply(wanted, check));
+            }
+        } catch (AdministrationException e) {
+            faults.add(e.getMessage());
+        }
+        faults.forEach(fault -> LOG.warn("{}", fault));
+        server.setConfigurationFaults(List.copyOf(faults));
+        return faults;
+    }
+
+    private boolean stays(String name, Configuration wanted) {
+        return wanted.databases().containsKey(name) && canBecome(name, present.databases().get(name), wanted.databases().get(name));
+    }
+
+    /**
+     * Takes the steps of a reload that can fail although the check has passed, and undoes them if one does. The harder a step is to undo, the later it comes.
+     *
+     * @param expected the names of the databases that are to be opened, by their entries
+     */
+    private List<String> changeDatabases(Configuration wanted, Map<String, String> expected) {
+        Map<Boolean, List<String>> byStaying = wanted.databases().keySet().stream()
+                .collect(Collectors.partitioningBy(name -> names.containsKey(name) && stays(name, wanted)));
+        Map<Boolean, List<String>> byNewRole = byStaying.get(true).stream().collect(Collectors.partitioningBy(name -> getsNewRole(name, wanted)));
+        UnaryOperator<String> rival = name -> names.containsKey(name) ? name : entryOf(expected.get(name));
+        Deque<Runnable> undo = new ArrayDeque<>();
+        try {
+            byNewRole.get(false).forEach(name -> update(name, wanted, undo));
+            byStaying.get(false).stream().sorted(Comparator.comparing(name -> rival.apply(name) != null)).toList().forEach(name -> {
+                Stream.of(name, entryOf(expected.get(name))).filter(old -> old != null && names.containsKey(old)).forEach(old -> {
+                    Configuration before = present;
+                    close(old);
+                    undo.push(() -> open(old, before));
+                });
+                open(name, wanted);
+                undo.push(() -> close(name));
+            });
+            for (String name : byNewRole.get(true)) {
+                update(name, wanted, undo);
+                undo.pop(); // Clients may already have written to the new active server.
+            }
+            return List.of();
+        } catch (AdministrationException e) {
+            List<String> faults = new ArrayList<>(List.of(e.getMessage()));
+            undo.forEach(step -> {
+                try {
+                    step.run();
+                } catch (AdministrationException failure) {
+                    faults.add("cannot return to the previous configuration: " + failure.getMessage());
+                }
+            });
+            return faults;
+        }
+    }
+
+    /** A replica's promotion does not count, because it is always refused. */
+    private boolean getsNewRole(String name, Configuration wanted) {
+        PairSettings pair = wanted.pair(name, names.get(name), failover);
+        return pairs.containsKey(name) && pairs.get(name).backup() != pair.backup() && (pair.backup() || !pair.replica());
+    }
+
+    private void update(String name, Configuration wanted, Deque<Runnable> undo) {
+        Configuration before = present;
+        PairSettings told = pairs.get(name);
+        undo.push(() -> {
+            if (told == null) {
+                change(name, present.databases().get(name), before.databases().get(name), before);
+            } else if (!told.equals(wanted.pair(name, names.get(name), failover))) {
+                server.setPair(names.get(name), withPresentRole(names.get(name), told));
+                pairs.put(name, told);
+            }
+            present = present.withDatabaseOf(before, name);
+        });
+        change(name, before.databases().get(name), wanted.databases().get(name), wanted);
+        present = present.withDatabaseOf(wanted, name);
+    }
+
+    private void open(String name, Configuration configuration) {
+        names.put(name, open(name, configuration.databases().get(name), configuration));
+        present = present.withDatabaseOf(configuration, name);
+    }
+
+    private void close(String name) {
+        server.removeDatabase(names.remove(name));
+        pairs.remove(name);
+        present = present.withoutDatabase(name);
     }
 
     private static List<String> logged(List<Failure> failures) {
@@ -147,21 +255,17 @@ public final class Configurator {
         return failures.stream().map(Failure::reason).toList();
     }
 
-    private List<Failure> configure(Configuration wanted, Occasion occasion) {
+    /** @param isStart whether to open no remote if a database fails: a server that runs may have its lock, and would lose its unix sockets to this one */
+    private List<Failure> configure(Configuration wanted, boolean isStart) {
         List<Failure> failures = new ArrayList<>();
         SortedMap<String, DatabaseSettings> databases = configureDatabases(wanted, failures);
-        if (occasion == Occasion.START && !failures.isEmpty()) {
+        if (isStart && !failures.isEmpty()) {
             return failures;
         }
         // A role that was refused is not kept for the next start.
         boolean refused = wanted.sync().backup() != present.sync().backup() && failures.stream().anyMatch(Failure::isOfDatabase);
         SyncSettings sync = refused ? present.sync() : wanted.sync();
-        present = new Configuration(configureRemotes(wanted.remotes(), occasion != Occasion.CHANGE, failures), databases, wanted.pairs(), sync);
-        if (occasion == Occasion.RELOAD) {
-            // A server that starts runs without such a remote, as without one whose port is busy.
-            wanted.remotes().entrySet().stream().filter(remote -> remote.getValue().fault() != null).forEach(remote -> failures.add(
-                    new Failure("failed to configure remotes", remote.getKey() + ": " + remote.getValue().fault(), false)));
-        }
+        present = new Configuration(configureRemotes(wanted.remotes(), failures), databases, wanted.pairs(), sync);
         if (refused) {
             names.forEach((name, database) -> pairs.put(name, present.pair(name, database, failover)));
         }
@@ -178,11 +282,10 @@ public final class Configurator {
         SortedMap<String, DatabaseSettings> wanted = configuration.databases();
         SortedMap<String, DatabaseSettings> served = new TreeMap<>();
         present.databases().forEach((name, settings) -> {
-            if (wanted.containsKey(name) && canBecome(name, settings, wanted.get(name))) {
+            if (stays(name, configuration)) {
                 served.put(name, settings);
             } else {
-                server.removeDatabase(names.remove(name));
-                pairs.remove(name);
+                close(name);
             }
         });
         wanted.forEach((name, settings) -> {
@@ -242,12 +345,16 @@ public final class Configurator {
         if (!pair.equals(told)) {
             // Roles change without the configuration, too: what it does not say anew stays as it is.
             boolean isRoleSaid = told == null || told.backup() != pair.backup();
-            server.setPair(database, isRoleSaid ? pair : pair.withBackup(!(server.syncStates().get(database) instanceof SyncState.Active)));
+            server.setPair(database, isRoleSaid ? pair : withPresentRole(database, pair));
             pairs.put(name, pair);
         }
     }
 
-    private SortedMap<String, RemoteSettings> configureRemotes(SortedMap<String, RemoteSettings> wanted, boolean anew, List<Failure> failures) {
+    private PairSettings withPresentRole(String database, PairSettings pair) {
+        return pair.withBackup(!(server.syncStates().get(database) instanceof SyncState.Active));
+    }
+
+    private SortedMap<String, RemoteSettings> configureRemotes(SortedMap<String, RemoteSettings> wanted, List<Failure> failures) {
         SortedMap<String, RemoteSettings> open = new TreeMap<>(present.remotes());
         Stream.of(open.keySet().toArray(String[]::new)).filter(text -> !wanted.containsKey(text)).forEach(text -> {
             server.removeRemote(text);
@@ -255,7 +362,7 @@ public final class Configurator {
         });
         wanted.forEach((text, settings) -> {
             try {
-                if (anew || !settings.equals(open.get(text))) {
+                if (!settings.equals(open.get(text))) {
                     server.setRemote(text, settings);
                     open.put(text, settings);
                 }

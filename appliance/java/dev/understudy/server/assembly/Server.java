@@ -29,6 +29,7 @@ import dev.understudy.relay.host.Relays;
 import dev.understudy.relay.host.SourceLink;
 import dev.understudy.serve.access.Authentication;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.RemoteSettings;
@@ -63,6 +64,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +108,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final ClientMover mover;
     private final Drain drain;
     private boolean columnDiffs;
+    private volatile List<String> configurationFaults = List.of();
 
     public Server(ServerOptions options) {
         this(options, Network.SOCKETS, new LocalDisk());
@@ -146,7 +149,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 options.repairsItself(), options.archive() != null, threads.administration(), memoryTrim::compacted, this::removeDatabase,
                 memberNetwork, memberDisk, this::profile), this, locks);
         ServerReadiness plan = new ServerReadiness(options, participations,
-                new PairProbes(participations, hosts, options.failover(), tls.tls(), ClientMover::profile), clusters, tls.tls(), remotes, sessions, databases);
+                new PairProbes(participations, hosts, options.failover(), tls.tls(), ClientMover::profile), clusters, tls.tls(), remotes, sessions, databases,
+                () -> configurationFaults);
         this.readiness = new ReadinessWatch(plan);
         this.mover = new ClientMover(sessions, databases, plan::siblings, readiness,
                 () -> remotes.takeClients() && health().values().stream().allMatch(HealthJudgement::isServing));
@@ -442,6 +446,19 @@ public final class Server implements Administration, Sessions.Converter, Databas
     @Override
     public void checkTlsNames() {
         tls.check();
+    }
+
+    @Override
+    public ConfigurationCheck.Result examine(Configuration wanted, Set<String> kept, Set<String> closed) {
+        ConfigurationCheck check = new ConfigurationCheck(new ConfigurationCheck.Context(options.tls(), options.failover(), options.runDirectory(),
+                options.repairsItself(), ProcessHandle.current().pid()));
+        databases.all().stream().filter(database -> !closed.contains(database.name())).forEach(check::keep);
+        return check.check(wanted, kept);
+    }
+
+    @Override
+    public void setConfigurationFaults(List<String> faults) {
+        configurationFaults = faults;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.understudy.server.assembly;
 
 import dev.understudy.cluster.host.Clusters;
+import dev.understudy.net.group.Health;
 import dev.understudy.net.group.SecretFiles;
 import dev.understudy.net.tls.ServerCertificates;
 import dev.understudy.net.tls.Tls;
@@ -10,12 +11,14 @@ import dev.understudy.pair.host.Participations;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.readiness.Demand;
 import dev.understudy.serve.readiness.HostProbes;
 import dev.understudy.serve.readiness.Offer;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.role.DatabaseStatus;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Siblings;
@@ -28,11 +31,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What a server needs for a failover, over all its databases. */
 record ServerReadiness(ServerOptions options, Participations participations, PairProbes pairs, Clusters clusters, Tls tls, Remotes remotes, Sessions sessions,
-        Databases databases) implements ReadinessWatch.Plan {
+        Databases databases, Supplier<List<String>> configurationFaults) implements ReadinessWatch.Plan {
     private static final String SECRET = "--cluster-secret";
 
     private Stream<SecretFiles> clusterSecret() {
@@ -96,6 +100,11 @@ record ServerReadiness(ServerOptions options, Participations participations, Pai
     public List<Finding> warnings() {
         List<Finding> warnings = new ArrayList<>(HostProbes.certificates(tls, Instant.now()));
         Stream.concat(clusterSecret(), pairs.secret()).forEach(files -> warnings.addAll(HostProbes.rotation(files)));
+        List<String> faults = configurationFaults.get();
+        if (!faults.isEmpty()) {
+            warnings.add(new Finding(FindingCode.CONFIGURATION_INVALID, Health.DEGRADED, String.join("; ", faults),
+                    Remedy.of("correct the file of --config-file, then run", "understudy", "appctl", "-t", "INSTANCE", "ovsdb-server/reload")));
+        }
         return warnings;
     }
 }

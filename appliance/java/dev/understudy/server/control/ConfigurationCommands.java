@@ -13,16 +13,12 @@ import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Configurator;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commands that change what the server does. With a configuration file there is one that reads it again, and the others refuse: the file would not
  * say any more what the server does.
  */
 public final class ConfigurationCommands {
-    private static final Logger LOG = LoggerFactory.getLogger("ovsdb_server");
-
     private final Configurator configurator;
     private final ConfigurationFile file;
     private final UnaryOperator<String> fileNames;
@@ -116,13 +112,7 @@ public final class ConfigurationCommands {
         if (file == null) {
             throw new CommandException("Configuration file was not specified on command line");
         }
-        Configuration wanted = null;
-        try {
-            wanted = file.read();
-        } catch (AdministrationException e) {
-            LOG.warn("{}", e.getMessage());
-        }
-        if (wanted == null || !configurator.load(wanted).isEmpty()) {
+        if (!configurator.reload(file).isEmpty()) {
             throw new CommandException("Configuration failed.  See the log file for details.");
         }
         return CommandReply.empty();

@@ -9,6 +9,7 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.StringAtom;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.ColumnName;
 import dev.understudy.serve.transact.Databases;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.util.ArrayList;
@@ -17,10 +18,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** A column of a database that configures the server: the form {@code db:DB,TABLE,COLUMN} (ovsdb-server(1), "--remote"). */
 record DatabaseColumn(String text, ServedDatabase database, TableSchema table, ColumnSchema column) {
-    private static final String PREFIX = "db:";
-
     static boolean looksLike(String text) {
-        return text.startsWith(PREFIX);
+        return ColumnName.looksLike(text);
     }
 
     /**
@@ -29,26 +28,16 @@ record DatabaseColumn(String text, ServedDatabase database, TableSchema table, C
      * @throws AdministrationException in the peer's words, when there is no such column
      */
     static DatabaseColumn find(String text, Databases databases) {
-        String[] parts = text.substring(PREFIX.length()).split(",");
-        if (parts.length < 3) {
-            throw new AdministrationException("\"" + text + "\": invalid syntax");
-        }
-        ServedDatabase database = databases.get(parts[0]);
+        ColumnName name = ColumnName.parse(text);
+        ServedDatabase database = databases.get(name.database());
         if (database == null) {
-            throw new AdministrationException("\"" + text + "\": no database named " + parts[0]);
+            throw name.noDatabase();
         }
-        TableSchema table = database.schema().table(parts[1]);
-        if (!database.model().hasContents() || !database.model().isAvailable() && (table == null || table.column(parts[2]) == null)) {
+        TableSchema table = database.schema().table(name.table());
+        if (!database.model().hasContents() || !database.model().isAvailable() && (table == null || table.column(name.column()) == null)) {
             return null;
         }
-        if (table == null) {
-            throw new AdministrationException("\"" + text + "\": no table named " + parts[1]);
-        }
-        ColumnSchema column = table.column(parts[2]);
-        if (column == null) {
-            throw new AdministrationException("\"" + text + "\": table \"" + parts[1] + "\" has no column \"" + parts[2] + "\"");
-        }
-        return new DatabaseColumn(text, database, table, column);
+        return new DatabaseColumn(text, database, table, name.in(database.schema()));
     }
 
     /** The table to which the column refers, or null. */

@@ -12,6 +12,7 @@ import dev.understudy.net.wire.Connector;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.net.wire.Listener;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.ColumnName;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.health.HealthFacts.DeafRemote;
 import dev.understudy.serve.readiness.Offer.OpenRemote;
@@ -144,7 +145,8 @@ public final class Remotes implements AutoCloseable {
         if (closed) {
             return;
         }
-        List<DatabaseColumn> columns = configured.keySet().stream().filter(DatabaseColumn::looksLike).map(this::find)
+        SortedMap<String, String> faults = new TreeMap<>();
+        List<DatabaseColumn> columns = configured.keySet().stream().filter(DatabaseColumn::looksLike).map(text -> find(text, faults))
                 .filter(column -> column != null).toList();
         sources = columns;
         WantedRemotes all = new WantedRemotes(runDirectory);
@@ -165,17 +167,22 @@ public final class Remotes implements AutoCloseable {
         boolean known = live.keySet().containsAll(wanted.keySet());
         wanted.forEach(this::open);
         offered = wanted.keySet().stream().sorted().map(text -> all.describe(text, wanted.get(text).sessions())).toList();
-        tellRefused(all.refused());
+        faults.putAll(all.refused());
+        tellRefused(faults);
         if (!known && tellsStatus) {
             writeStatus(); // Whoever asks finds how they fare, and not that nobody knows.
         }
     }
 
-    private DatabaseColumn find(String text) {
+    /** A missing column is a fault, which shows only here if the database was not available at the start. A missing database was removed on purpose. */
+    private DatabaseColumn find(String text, Map<String, String> faults) {
         try {
             return DatabaseColumn.find(text, sessions.means().databases());
         } catch (AdministrationException e) {
             LoggerFactory.getLogger("ovsdb_server").warn("{}", e.getMessage());
+            if (sessions.means().databases().get(ColumnName.parse(text).database()) != null) {
+                faults.put(text, e.getMessage());
+            }
             return null;
         }
     }

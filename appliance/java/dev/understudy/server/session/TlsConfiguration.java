@@ -118,9 +118,7 @@ public final class TlsConfiguration {
     }
 
     private Stream<String> columnNames() {
-        return Stream.of(names.privateKey(), names.certificate(), names.caCert(), names.protocols(), names.ciphers(), names.ciphersuites(),
-                        names.serverName())
-                .filter(name -> name != null && DatabaseColumn.looksLike(name));
+        return names.columns();
     }
 
     /** Finds out what the settings are now, and uses them. */

@@ -107,8 +107,13 @@ public final class FileLocks {
         }
     }
 
-    /** Who holds the lock, as far as the kernel's list tells: "pid N". */
     private static String owner(Path lockFile) {
+        long pid = holder(lockFile);
+        return pid == 0 ? "another process" : "pid " + pid;
+    }
+
+    /** The process that holds a lock, as far as the kernel's list tells; or 0. Does not open the file, which would drop a lock of this process. */
+    public static long holder(Path lockFile) {
         try {
             Map<String, Object> attributes = Files.readAttributes(lockFile, "unix:ino,dev");
             long dev = (Long) attributes.get("dev");
@@ -116,13 +121,13 @@ public final class FileLocks {
             for (String line : Files.readAllLines(Path.of("/proc/locks"))) {
                 String[] words = line.trim().split("\\s+");
                 if (words.length > 5 && words[1].equals("POSIX") && words[5].equals(inode)) {
-                    return "pid " + words[4];
+                    return Long.parseLong(words[4]);
                 }
             }
         } catch (IOException | RuntimeException e) {
             LOG.debug("{}: cannot identify the process that holds the lock", lockFile, e);
         }
-        return "another process";
+        return 0;
     }
 
     private static void closeQuietly(FileChannel channel) {

@@ -67,9 +67,17 @@ class InstanceNamesTest {
     }
 
     @Test
+    void theEditedFileOfARunningOneIsChecked() throws IOException {
+        instance.configure("-J-Xmx256m");
+        assertSays(0, "D: ok", "check");
+        instance.configure("-J-Xmx4gb");
+        assertSays(3, "pair.conf has changed, and would not work after a restart: Java does not start with -J-Xmx4gb: Invalid maximum heap size", "check");
+    }
+
+    @Test
     void whyOneDoesNotRunIsSaid() throws IOException {
         Path machine = directory.resolve("machine");
-        Files.writeString(machine.resolve("lost.conf"), "");
+        Files.writeString(machine.resolve("lost.conf"), "# The defaults.");
         assertSays(1, "lost is not running, and " + machine.resolve("lost.db")
                 + " is missing; put it back or, if it is lost, create an empty one with: understudy setup lost --schema=FILE\n",
                 "status", "-t", "lost");

@@ -85,6 +85,8 @@ class CertificateRightsTest {
         try (Deployment site = new Deployment(directory)) {
             Deployment.Host a = site.first("a", BY_CERTIFICATE);
             a.misconfigure("\"role\"", "\"rolle\"");
+            a.kill();
+            a.start();
             try (JsonRpcClient administrator = JsonRpcClient.connect(a.role, "control"); JsonRpcClient hypervisor = JsonRpcClient.connect(a.role, "hv1")) {
                 assertNull(error(administrator, insert("S", "Flow", "a correction")));
                 assertEquals(DENIED, error(hypervisor, "['S']"));

@@ -125,6 +125,34 @@ class ConfigurationTest {
         assertTrue(read("{" + members + "}").remotes().get("a").fault().endsWith("is outside the options of any remote"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'commit-policy':'sync'                                | true
+            'Commit_Policy':'sync'                                | true
+            'understudi':null                                     | true
+            'remote':{'ptcp:1':null}                              | true
+            'inactivity-probe':1                                  | true
+            '--durability':'always'                               | true
+            'ours':{'databases':{'a.db':{'pair-model':'x'}}}      | true
+            'databases':{'R':{'service-model':'relay','source':{'s':{'commit-policy':'sync'}}}} | true
+            'comment':'see the wiki'                              | false
+            'version':2                                           | false
+            'generator':{'name':'x','source':'git'}               | false
+            'remotes':{'ptcp:1':{'dscp':64}}                      | false
+            """)
+    void aMemberWithoutEffectIsReported(String member, boolean isMisplaced) {
+        byte[] text = ("{'remotes':null,'databases':null,\n" + member + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        ParsedConfiguration parsed = ConfigurationReader.read(text, name -> name, List.of("durability"));
+        assertEquals(List.of(), isMisplaced ? parsed.ignored() : parsed.misplaced());
+        assertTrue((isMisplaced ? parsed.misplaced() : parsed.ignored()).getFirst().contains("(line 2)"), parsed::toString);
+    }
+
+    @Test
+    void anErrorGivesItsLine() {
+        assertRefused(" expected (line 3)", "{\r\n'remotes':null\r\n'databases':null}");
+        assertRefused("of database \"D\" (line 2)", "{'databases':{\n'D':{'service-model':'x'}},\n'remotes':null}");
+    }
+
     @Test
     void aMarkOfTheEditorIsNoPartOfTheText() {
         String text = "{'remotes':{'ptcp:0':null},\r\n'databases':null}\r\n";

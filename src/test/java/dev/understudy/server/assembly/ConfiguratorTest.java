@@ -2,20 +2,21 @@ package dev.understudy.server.assembly;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.pair.host.SyncState;
-import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.ConfigurationFile;
 import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.FailoverSettings;
-import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.SyncSettings;
+import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
+import dev.understudy.store.disk.FileLocks;
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
+import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server that goes from one configuration to another, as a file says it. */
 @Timeout(120)
@@ -54,10 +57,19 @@ class ConfiguratorTest {
         DatabaseFile.create(ServerKind.PEER, directory, name, TestServer.SCHEMA.replace("\"T\"", "\"" + name + "\""));
     }
 
-    /** Goes to what a file says; returns what could not be done. */
-    private List<String> load(String text) throws IOException {
+    private ConfigurationFile file(String text) throws IOException {
         Path path = Files.writeString(directory.resolve("configuration"), text.replace('\'', '"'));
-        return configurator.load(new ConfigurationFile(path, name -> directory.resolve(name).toString()).read());
+        return new ConfigurationFile(path, name -> directory.resolve(name).toString(), List.of("archive"));
+    }
+
+    /** Reloads a file with this text, and returns its faults. */
+    private List<String> load(String text) throws IOException {
+        return configurator.reload(file(text));
+    }
+
+    private List<String> findings() {
+        return server.server.health().get("one").findings().stream().filter(finding -> finding.code() == FindingCode.CONFIGURATION_INVALID)
+                .map(Finding::reason).toList();
     }
 
     @Test
@@ -88,63 +100,107 @@ class ConfiguratorTest {
         assertEquals(Configuration.EMPTY, kept.getLast());
     }
 
-    @Test
-    void whatCannotBeDoneIsLeftOutAndTheRestIsDone() throws IOException {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'remotes':null,'databases':{'one.bd':null}                                   | one.bd: open failed
+            'remotes':null,'databases':{'two.db':null,'configuration':null}              | configuration: unexpected file format
+            'remotes':null,'databases':{'two.db':null,'./two.db':null}                   | two: duplicate database name
+            'remotes':null,'databases':{'one.db':{'service-model':'clustered'}}          | database is standalone and not clustered
+            'remotes':null,'databases':{'one.db':{'x':1}}                                | failed to parse 'databases'
+            'remotes':null,'databases':{'a-b':{'service-model':'relay','source':{'unix:x':null}}}  | invalid database name
+            'remotes':null,'databases':{'one':{'service-model':'relay','source':{'tcp:x:y':null}}} | invalid source
+            'remotes':{'ptpc:6641':null},'databases':null                                | invalid remote
+            'remotes':{'pssl:0:127.0.0.1':null},'databases':null                         | needs --private-key
+            'remotes':{'punix:s':{'read_only':true}},'databases':null                    | is not a known option
+            'remotes':{'db:one,a,n':null},'databases':null                               | no database named one
+            'remotes':{'db:one,a,k':null},'databases':{'one.db':null}                    | the column holds no strings
+            'remotes':{'db:two,a,nope':null},'databases':{'two.db':null}                 | has no column
+            'remotes':null,'databases':null,'commit-policy':'sync'                       | has no effect
+            'remotes':null,'databases':null,'archive':true                               | --archive is an option
+            """)
+    void aReloadWithAFaultChangesNothing(String members, String fault) throws IOException {
         make("one");
         make("two");
-        Path extra = directory.resolve("extra");
-        List<String> failures = load("{'remotes':{'db:one,a,nope':null,'punix:" + extra + "':null},'databases':{'none.db':null,'one.db':null,"
-                + "'two.db':{'service-model':'clustered'}}}");
-        assertEquals(List.of("I/O error: " + directory + "/none.db: open failed (No such file or directory)",
-                "ovsdb error: " + directory + "/two.db: database is standalone and not clustered",
-                "\"db:one,a,nope\": table \"a\" has no column \"nope\""), failures);
-        assertEquals(List.of("_Server", "one"), server.server.listDatabases());
-        assertTrue(Files.exists(extra));
-        assertTrue(server.log().contains("|ovsdb_server|WARN|failed to open database '" + directory + "/none.db': I/O error: "), server.log());
-        assertTrue(server.log().contains("|ovsdb_server|WARN|failed to configure databases\n"), server.log());
-        assertEquals(1, configurator.present().databases().size());
-        failures = load("{'remotes':null,'databases':{'one.db':null,'two.db':{'service-model':'active-backup','backup':true,'source':{'tcp:x:y':null}}}}");
-        assertEquals(List.of(), failures);
-        assertEquals(new SyncState.NotConnected("tcp:x:y"), server.server.syncStates().get("two"));
-        assertEquals(List.of(), load("{'remotes':null,'databases':{'one.db':null,'two.db':null}}"));
-        assertEquals(new SyncState.Active(), server.server.syncStates().get("two"));
-        assertEquals(List.of("_Server", "one", "two"), server.server.listDatabases());
-        assertEquals(List.of("ovsdb error: " + directory + "/two.db: database is standalone and not clustered"),
-                load("{'remotes':null,'databases':{'one.db':{'service-model':'standalone'},'two.db':{'service-model':'clustered'}}}"));
-        assertEquals(List.of("_Server", "one"), server.server.listDatabases());
+        String good = "{'remotes':{'punix:s':null},'databases':{'one.db':null}}";
+        assertEquals(List.of(), load(good));
+        Configuration before = configurator.present();
+        // Any database that comes or goes would close this connection.
+        try (JsonRpcClient client = JsonRpcClient.connect(directory.resolve("s"))) {
+            client.transact("['one']");
+            List<String> faults = load("{" + members + "}");
+            assertTrue(faults.size() == 1 && faults.getFirst().contains(fault), faults::toString);
+            assertEquals(before, configurator.present());
+            assertTrue(client.transact("['one',{'op':'insert','table':'a','row':{'k':1}}]").get(0).has("uuid"));
+            assertEquals(faults, findings());
+        }
+        assertEquals(List.of(), load(good));
+        assertEquals(List.of(), findings());
     }
 
     @Test
-    void aDatabaseInWhichARemoteIsNamedIsMissed() throws IOException {
+    void aStepThatFailsAfterTheCheckIsUndone() throws IOException {
         make("one");
-        assertEquals(List.of(), load("{'remotes':{'db:one,a,n':null},'databases':{'one.db':null}}"));
-        List<String> failures = List.of("\"db:one,a,n\": no database named one");
-        assertEquals(failures, load("{'remotes':{'db:one,a,n':null},'databases':null}"));
-        assertEquals(failures, load("{'remotes':{'db:one,a,n':null},'databases':null}"));
-        assertTrue(server.log().contains("|ovsdb_server|WARN|failed to configure remotes: \"db:one,a,n\": no database named one\n"), server.log());
-        configurator.change(configuration -> configuration.withRemote("punix:" + directory.resolve("other"), RemoteSettings.DEFAULT));
-        assertEquals(List.of(), load("{'remotes':null,'databases':null}"));
+        make("two");
+        make("three");
+        Files.copy(directory.resolve("one.db"), directory.resolve("other.db"));
+        Files.createDirectory(FileLocks.lockFile(directory.resolve("other.db")));
+        assertEquals(List.of(), load("{'remotes':{'punix:s':null},'databases':{'one.db':null,'three.db':null}}"));
+        Configuration before = configurator.present();
+        List<String> faults = load("{'remotes':null,'databases':{'other.db':null,'two.db':null,'three.db':{'service-model':'active-backup','backup':false,"
+                + "'source':{'unix:nowhere':null}}}}");
+        assertTrue(faults.size() == 1 && faults.getFirst().contains("other.db: failed to lock"), faults::toString);
+        assertEquals(before, configurator.present());
+        assertEquals(List.of("_Server", "one", "three"), server.server.listDatabases());
+        assertEquals(directory.resolve("one.db").toString(), configurator.entryOf("one"));
+        assertTrue(Files.exists(directory.resolve("s")));
+    }
+
+    @Test
+    void aRefusedPromotionLeavesTheOtherDatabasesAlone() throws IOException {
+        make("one");
+        make("two");
+        String pair = "{'service-model':'active-backup','backup':ROLE,'source':{'unix:nowhere':null}}";
+        String text = "{'remotes':null,'databases':{'one.db':" + pair + ",'two.db':" + pair + "},'understudy':{'databases':{'two.db':{'replica':true}}}}";
+        assertEquals(List.of(), load(text.replace("ROLE", "true")));
+        assertTrue(load(text.replace("ROLE", "false")).getFirst().contains("read-only replica"));
+        assertTrue(server.server.syncStates().values().stream().noneMatch(SyncState.Active.class::isInstance));
+    }
+
+    @Test
+    void aDatabaseMovesToAnotherFile() throws IOException {
+        make("one");
+        Files.copy(directory.resolve("one.db"), directory.resolve("other.db"));
+        for (String name : List.of("one.db", "./one.db", "other.db")) {
+            assertEquals(List.of(), load("{'remotes':{'db:one,a,n':null},'databases':{'" + name + "':null}}"));
+            assertEquals(directory.resolve(name).toString(), configurator.entryOf("one"));
+        }
+    }
+
+    @Test
+    void aServerStartsWithUnknownMembersAndReportsThem() throws IOException {
+        make("one");
+        String text = "{'remotes':null,'databases':{'one.db':null},\n'comment':'x',\n'commit-policy':'sync-strict'}";
+        assertEquals(List.of(), configurator.start(file(text).read()));
+        assertTrue(server.log().contains("\"comment\" has no effect (line 2)"), server.log());
+        assertTrue(findings().getFirst().contains("\"commit-policy\" has no effect (line 3)"), findings()::toString);
+        configurator.review(file(text.replace("commit-policy", "owner")));
+        assertEquals(List.of(), findings());
     }
 
     @Test
     void filesOfClustersAreNamed() throws IOException {
-        Files.writeString(directory.resolve("c.db"), "OVSDB CLUSTER 2 bf21a9e8fbc5a3846fb05b4fa0859e0917b2202f\n{}");
-        assertEquals(List.of("syntax \"{}\": syntax error: Parsing raft header failed: Required 'server_id' member is missing."),
-                load("{'remotes':null,'databases':{'c.db':null}}"));
+        Path schema = Files.writeString(directory.resolve("schema"), TestServer.SCHEMA);
+        Program.of(ServerKind.PEER.tool(), "create-cluster", directory + "/c.db", schema.toString(), "unix:" + directory + "/raft").output();
         assertEquals(List.of("ovsdb error: " + directory + "/c.db: database is clustered and not standalone"),
                 load("{'remotes':null,'databases':{'c.db':{'service-model':'standalone'}}}"));
+        assertEquals(List.of("\"db:T,a,nope\": table \"a\" has no column \"nope\""), load("{'remotes':{'db:T,a,nope':null},'databases':{'c.db':null}}"));
     }
 
     @Test
-    void aFileThatCannotBeReadChangesNothing() throws IOException {
-        make("one");
-        assertEquals(List.of(), load("{'remotes':null,'databases':{'one.db':null}}"));
-        String message = assertThrows(AdministrationException.class, () -> load("{'remotes':null,'databases':{'one.db':{'x':1}}}")).getMessage();
-        assertTrue(message.startsWith("configuration in " + directory + "/configuration: failed to parse 'databases': "), message);
+    void aFileThatCannotBeReadIsNamed() {
         Path missing = directory.resolve("missing");
-        message = assertThrows(AdministrationException.class, new ConfigurationFile(missing, name -> name)::read).getMessage();
-        assertEquals("I/O error: " + missing + ": reading the configuration failed (No such file or directory)", message);
-        assertEquals(List.of("_Server", "one"), server.server.listDatabases());
+        assertEquals(List.of("I/O error: " + missing + ": reading the configuration failed (No such file or directory)"),
+                configurator.reload(new ConfigurationFile(missing, name -> name, List.of())));
     }
 
     @Test

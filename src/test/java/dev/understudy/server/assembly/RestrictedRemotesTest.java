@@ -5,15 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.group.Health;
-import dev.understudy.serve.configuration.Configuration;
-import dev.understudy.serve.configuration.ConfigurationReader;
+import dev.understudy.serve.configuration.ConfigurationFile;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.FindingCode;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,8 +57,9 @@ class RestrictedRemotesTest {
         server.close();
     }
 
-    private static Configuration file(String remotes) {
-        return ConfigurationReader.read(("{'databases':null,'remotes':{" + remotes + "}}").replace('\'', '"').getBytes(StandardCharsets.UTF_8), name -> name);
+    private ConfigurationFile file(String remotes) throws IOException {
+        Path path = Files.writeString(directory.resolve("configuration"), ("{'databases':null,'remotes':{" + remotes + "}}").replace('\'', '"'));
+        return new ConfigurationFile(path, name -> name, List.of());
     }
 
     private void addRow(String table, String row) {
@@ -94,22 +93,18 @@ class RestrictedRemotesTest {
 
     @Test
     void aMisspelledRestrictionKeepsItsRemoteClosedUntilItIsCorrected() throws IOException {
-        assertEquals(List.of(), configurator.start(file("'punix:s':{'read_only':true}")));
+        assertEquals(List.of(), configurator.start(file("'punix:s':{'read_only':true}").read()));
         awaitClosed("\"read_only\" is not a known option");
-        assertEquals(List.of(), configurator.load(file("'punix:s':{'read-only':true}")));
+        assertEquals(List.of(), configurator.reload(file("'punix:s':{'read-only':true}")));
         assertEquals("not allowed", writeError());
         Waiting.until("no finding is left", () -> findings().isEmpty());
     }
 
     @Test
-    void aReloadWithAMistakeClosesTheRemoteAndFails() throws IOException {
-        configurator.start(file("'punix:s':null"));
-        try (JsonRpcClient before = connect()) {
-            before.transact("['C']");
-            assertEquals(List.of("punix:s: in the configuration file, \"role\" must be a string"), configurator.load(file("'punix:s':{'role':1}")));
-            assertTrue(before.closedWithin(TestServer.PATIENCE));
-        }
-        awaitClosed("\"role\" must be a string");
+    void aReloadWithAMistakeKeepsTheRestrictionAndFails() throws IOException {
+        configurator.start(file("'punix:s':{'read-only':true}").read());
+        assertEquals(List.of("punix:s: in the configuration file, \"role\" must be a string"), configurator.reload(file("'punix:s':{'role':1}")));
+        assertEquals("not allowed", writeError());
     }
 
     @ParameterizedTest
@@ -128,13 +123,13 @@ class RestrictedRemotesTest {
         addRow("Row", "{'target':'punix:s'}");
         addRow("Row", "{'target':'punix:s'" + (row.equals("{}") ? "}" : "," + row.substring(1)));
         addRow("Row", "{'target':'punix:s'}");
-        assertEquals(List.of(), configurator.start(file(remotes)));
+        assertEquals(List.of(), configurator.start(file(remotes).read()));
         assertEquals(error, writeError());
     }
 
     @Test
-    void aMistakeInADatabaseRemoteClosesAllThatItNames() {
-        configurator.start(file("'db:C,Root,rows':{'read-only':'true'}"));
+    void aMistakeInADatabaseRemoteClosesAllThatItNames() throws IOException {
+        configurator.start(file("'db:C,Root,rows':{'read-only':'true'}").read());
         awaitClosed("db:C,Root,rows: ");
         addRow("Row", "{'target':'punix:s'}");
         awaitClosed("punix:s: ");
@@ -150,7 +145,7 @@ class RestrictedRemotesTest {
             """)
     void aRowWhoseRestrictionCannotApplyClosesItsRemote(String table, String row, String cause) throws IOException {
         addRow("Odd", "{'target':'punix:s'}");
-        configurator.start(file("'db:C,Root,rows':null,'db:C,Root,odd':{'role':'r'}"));
+        configurator.start(file("'db:C,Root,rows':null,'db:C,Root,odd':{'role':'r'}").read());
         assertEquals("permission error", writeError());
         addRow(table, row);
         awaitClosed(cause);

@@ -6,6 +6,7 @@ import dev.understudy.pair.host.PromotionRanking;
 import dev.understudy.pair.host.SyncState;
 import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.serve.configuration.AdministrationException;
+import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.DatabaseSettings;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.RemoteSettings;
@@ -14,11 +15,13 @@ import dev.understudy.serve.readiness.CheckReport;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Audits;
+import dev.understudy.server.assembly.ConfigurationCheck;
 import dev.understudy.server.assembly.Observation;
 import dev.understudy.server.drain.Drain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,6 +48,16 @@ public final class FakeAdministration implements Administration {
     @Override
     public CheckReport check() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ConfigurationCheck.Result examine(Configuration wanted, Set<String> kept, Set<String> closed) {
+        return new ConfigurationCheck.Result(List.of(), Map.of());
+    }
+
+    @Override
+    public void setConfigurationFaults(List<String> faults) {
+        // It has no health.
     }
 
     @Override

@@ -2,9 +2,11 @@ package dev.understudy.cli.understudy;
 
 import dev.understudy.base.vlog.Vlog;
 import dev.understudy.cli.DefaultDirectories;
+import dev.understudy.cli.EarlyExit;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.instance.Instance;
+import dev.understudy.cli.instance.Instances;
 import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.cli.server.ServerSettings;
 import dev.understudy.cli.witness.WitnessSettings;
@@ -22,6 +24,7 @@ import dev.understudy.net.rpc.SecretKeys;
 import dev.understudy.net.socket.RemoteList;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.host.PairProbes;
+import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.SyncSettings;
 import dev.understudy.serve.health.Finding;
@@ -35,13 +38,11 @@ import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.readiness.RemoteProbe;
-import dev.understudy.serve.role.Remedy;
-import dev.understudy.serve.transact.Databases;
-import dev.understudy.server.session.TlsConfiguration;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,90 +50,90 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** Checks an instance that is not running, as before its first start: its options, files and ports, and the members that run already. */
-final class StoppedInstanceCheck implements ReadinessWatch.Plan {
-    private static final List<String> FILE_OPTIONS = List.of("private-key", "certificate", "ca-cert", "crl", "group-secret", "cluster-secret", "http-token");
-
-    private final Instance instance;
+/** Checks an instance without its server's help: its options, files and ports and, if it is stopped, the members that run already. */
+final class InstanceCheck implements ReadinessWatch.Plan {
+    private final String name;
+    private final Instances instances;
     private final DefaultDirectories directories;
     private final Tls tls = new Tls(Runnable::run);
     private final List<Probe> probes = new ArrayList<>();
     private final SortedMap<String, String> settings = new TreeMap<>();
     private final List<Finding> findings = new CopyOnWriteArrayList<>();
 
-    StoppedInstanceCheck(Instance instance, DefaultDirectories directories) {
-        this.instance = instance;
-        this.directories = directories;
+    InstanceCheck(String name, DefaultDirectories directories) {
+        this.name = name;
+        this.instances = new Instances(directories);
+        this.directories = directories.ofInstances();
     }
 
     /** @param stopped says that the instance is not running, which is a fault once it has been started */
-    CheckReport run(String stopped) {
-        boolean wasStarted = Files.exists(directories.instancesLog().resolve(instance.name() + ".log"));
-        findings.add(new Finding(FindingCode.NOT_RUNNING, wasStarted || !instance.missing().isEmpty() ? Health.BROKEN : Health.GOOD, stopped, ""));
-        // The report has everything that the probes would log.
-        Vlog.system().set("off");
+    CheckReport ofStopped(String stopped) {
+        boolean wasStarted = Files.exists(directories.instancesLog().resolve(name + ".log"));
+        check(0);
+        // A file that cannot be parsed is the whole message.
+        if (findings.stream().noneMatch(finding -> finding.reason().equals(stopped))) {
+            boolean isFault = wasStarted || !instances.read(name).missing().isEmpty();
+            findings.addFirst(new Finding(FindingCode.NOT_RUNNING, isFault ? Health.BROKEN : Health.GOOD, stopped, ""));
+        }
+        return report();
+    }
+
+    /** Empty unless the file of the running instance has changed, and its next start would fail. */
+    Optional<CheckReport> ofRunning() {
+        if (instances.isEdited(name)) {
+            check(instances.process(name));
+        }
+        findings.removeIf(finding -> finding.health() == Health.GOOD);
+        findings.replaceAll(finding -> new Finding(finding.code(), finding.name(), Health.DEGRADED,
+                instances.description(name) + " has changed, and would not work after a restart: " + finding.reason(), finding.remedy()));
+        return findings.isEmpty() ? Optional.empty() : Optional.of(report());
+    }
+
+    /** @param process that of the instance, or 0 if it is stopped */
+    private void check(long process) {
+        // A server logs some mistakes, such as an unknown cipher, and continues. The report has everything else that would be logged.
+        List<String> logged = new CopyOnWriteArrayList<>();
+        Vlog.system().divertErrors(logged::add);
         try {
-            // Logging options take effect as they are read.
-            List<String> arguments = instance.arguments().stream().filter(word -> !word.matches("-v.*|--verbose.*|--log-file.*|--syslog.*")).toList();
-            checkFiles();
-            instance.ports().stream().filter(port -> !ThisHost.isFree(port)).forEach(port -> findings.add(
-                    new Finding(FindingCode.PORT_IN_USE, port.toString(), Health.DEGRADED, "port " + port + " is in use",
-                            Remedy.of("see which process has it", "ss", "-ltnp"))));
-            if (instance.kind().equals(Instance.WITNESS)) {
-                plan(WitnessSettings.read(instance.name(), directories, arguments));
-            } else {
-                plan(ServerSettings.read(instance.name(), directories, arguments));
+            Instance instance = instances.read(name);
+            ProgramRunner programs = new ProgramRunner();
+            ServiceAccount account = process == 0 ? new ServiceAccount(programs) : ServiceAccount.ofOwner(instances.pidfile(name), programs);
+            StartTrial trial = new StartTrial(instance, directories, account, process, tls, findings::add);
+            WitnessSettings witness = instance.kind().equals(Instance.WITNESS) ? trial.ofWitness() : null;
+            ServerSettings server = witness == null ? trial.ofServer() : null;
+            if (Finding.worst(findings) == Health.BROKEN) {
+                return;
             }
-        } catch (FatalException | GroupException | OvsdbException e) {
+            logged.stream().distinct().forEach(error -> findings.add(new Finding(FindingCode.CONFIGURATION_INVALID, Health.DEGRADED, error, "")));
+            if (process == 0 && witness != null) {
+                plan(witness);
+            } else if (process == 0) {
+                plan(server);
+            }
+        } catch (FatalException | AdministrationException | GroupException | OvsdbException | InvalidPathException e) {
             findings.add(new Finding(FindingCode.CONFIGURATION_INVALID, Health.BROKEN, e.getMessage(), ""));
+        } catch (EarlyExit e) {
+            findings.add(new Finding(FindingCode.CONFIGURATION_INVALID, Health.BROKEN, "with --help or --version, the program exits at once", ""));
         }
+    }
+
+    private CheckReport report() {
         try (ReadinessWatch watch = new ReadinessWatch(this)) {
-            return new CheckReport(watch, () -> Map.of(instance.name(), HealthJudgement.of(false, watch.findings(Probe.ALL), Resilience.NONE)));
-        }
-    }
-
-    private void checkFiles() {
-        ServiceAccount account = new ServiceAccount(new ProgramRunner());
-        String user = account.isRoot() ? "the server's user (understudy)" : "the current user";
-        String caveat = account.isRoot() ? "" : "if the server runs as another user, repeat this check as root; otherwise ";
-        FILE_OPTIONS.stream().map(instance::option).filter(name -> isFile(name) && !account.mayRead(Path.of(name))).forEach(name -> findings.add(
-                new Finding(FindingCode.FILE_INACCESSIBLE, name, Health.BROKEN, user + " cannot read " + name,
-                        Remedy.of(caveat + "check that the file exists and is readable", "ls", "-l", name))));
-        Stream.concat(instance.databases().stream(), instance.votes(directories).stream()).map(Path::toAbsolutePath)
-                .flatMap(file -> Files.isDirectory(file) ? Stream.of(file) : Stream.of(file, file.getParent())).distinct()
-                .filter(file -> Files.exists(file) && !account.mayWrite(file)).forEach(file -> findings.add(
-                        new Finding(FindingCode.FILE_INACCESSIBLE, file.toString(), Health.BROKEN, user + " cannot write to " + file,
-                                Remedy.of(caveat + "check its owner", "ls", "-ld", file.toString()))));
-    }
-
-    private static boolean isFile(String name) {
-        return name != null && !name.startsWith("db:") && !name.equals("none");
-    }
-
-    private void requireCertificates() {
-        if (tls.obstacle() != null) {
-            throw new FatalException(tls.obstacle());
+            return new CheckReport(watch, () -> Map.of(name, HealthJudgement.of(false, watch.findings(Probe.ALL), Resilience.NONE)));
         }
     }
 
     private void plan(WitnessSettings witness) throws GroupException {
-        tls.configure(witness.tls());
-        if (witness.hasCertificates()) {
-            requireCertificates();
-        }
         plan(Group.outside(witness.group(), witness.hasCertificates() ? tls::engines : null), witness.voters());
     }
 
     private void plan(ServerSettings server) throws GroupException {
-        new TlsConfiguration(server.tls(), tls, new Databases()).look();
-        if (isFile(server.tls().privateKey())) {
-            requireCertificates();
-        }
         FailoverSettings failover = server.failover();
         SyncSettings sync = server.configuration().sync();
         if (failover.group() != null) {
@@ -140,7 +141,7 @@ final class StoppedInstanceCheck implements ReadinessWatch.Plan {
         } else if (sync.source() != null && !sync.replica()) {
             RemoteList.of(sync.source()).remotes().forEach(remote -> probe(remote, () -> RemoteProbe.inquire("the partner", remote, tls)));
         }
-        for (Path database : instance.databases().stream().filter(Files::exists).toList()) {
+        for (Path database : server.readConfiguration().configuration().files().stream().filter(Files::exists).toList()) {
             probes.add(HostProbes.disk(database.toString(), database.toAbsolutePath().getParent(), database.toFile()::length));
             ClusterHeader member = Instance.membership(database);
             if (member != null) {

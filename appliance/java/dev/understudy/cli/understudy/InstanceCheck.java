@@ -86,8 +86,10 @@ final class InstanceCheck implements ReadinessWatch.Plan {
 
     /** Empty unless the file of the running instance has changed, and its next start would fail. */
     Optional<CheckReport> ofRunning() {
-        if (instances.isEdited(name)) {
-            check(instances.process(name));
+        // A user who may not write the pidfile cannot learn the process.
+        long process = instances.isEdited(name) ? instances.process(name) : 0;
+        if (process != 0) {
+            check(process);
         }
         findings.removeIf(finding -> finding.health() == Health.GOOD);
         findings.replaceAll(finding -> new Finding(finding.code(), finding.name(), Health.DEGRADED,

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -183,19 +184,21 @@ public final class Configurator {
         Map<Boolean, List<String>> byStaying = wanted.databases().keySet().stream()
                 .collect(Collectors.partitioningBy(name -> names.containsKey(name) && stays(name, wanted)));
         Map<Boolean, List<String>> byNewRole = byStaying.get(true).stream().collect(Collectors.partitioningBy(name -> getsNewRole(name, wanted)));
-        UnaryOperator<String> rival = name -> names.containsKey(name) ? name : entryOf(expected.get(name));
+        // The served entries that must be closed before an entry can be opened.
+        Function<String, List<String>> rivals = name -> Stream.of(name, entryOf(expected.get(name))).filter(old -> old != null && names.containsKey(old))
+                .distinct().toList();
         Deque<Runnable> undo = new ArrayDeque<>();
         try {
             byNewRole.get(false).forEach(name -> update(name, wanted, undo));
-            byStaying.get(false).stream().sorted(Comparator.comparing(name -> rival.apply(name) != null)).toList().forEach(name -> {
-                Stream.of(name, entryOf(expected.get(name))).filter(old -> old != null && names.containsKey(old)).forEach(old -> {
-                    Configuration before = present;
+            for (String name : byStaying.get(false).stream().sorted(Comparator.comparing(name -> rivals.apply(name).size())).toList()) {
+                Configuration before = present;
+                for (String old : rivals.apply(name)) {
                     close(old);
                     undo.push(() -> open(old, before));
-                });
+                }
                 open(name, wanted);
                 undo.push(() -> close(name));
-            });
+            }
             for (String name : byNewRole.get(true)) {
                 update(name, wanted, undo);
                 undo.pop(); // Clients may already have written to the new active server.

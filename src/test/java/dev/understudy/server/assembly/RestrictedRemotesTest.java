@@ -9,6 +9,7 @@ import dev.understudy.serve.configuration.ConfigurationFile;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.FindingCode;
+import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
@@ -105,6 +106,13 @@ class RestrictedRemotesTest {
         configurator.start(file("'punix:s':{'read-only':true}").read());
         assertEquals(List.of("punix:s: in the configuration file, \"role\" must be a string"), configurator.reload(file("'punix:s':{'role':1}")));
         assertEquals("not allowed", writeError());
+    }
+
+    @Test
+    void aColumnThatHasGoneIsAFinding() throws IOException {
+        configurator.start(file("'db:C,Root,plain':null").read());
+        administrator.request("convert", Json.array().add("C").add(Json.parse(SCHEMA.replace("plain", "other"))));
+        awaitClosed("has no column \"plain\"");
     }
 
     @ParameterizedTest

@@ -40,6 +40,8 @@ public final class ConfigurationReader {
     private final SettingNames settingNames;
     private final List<String> misplacedSettings = new ArrayList<>();
     private final List<String> ignored = new ArrayList<>();
+    private boolean hasRemotes;
+    private boolean hasDatabases;
     private SyncSettings sync = SyncSettings.NONE;
     /** A restriction that belongs to no remote, and so may be meant for any; or null. */
     private String misplaced;
@@ -82,6 +84,9 @@ public final class ConfigurationReader {
         } catch (OvsdbException | AdministrationException e) {
             throw new AdministrationException(located(e.getMessage()), e);
         }
+        if (!hasRemotes || !hasDatabases) {
+            throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing; add it (its value may be null)");
+        }
         checkPairs();
         if (misplaced != null) {
             remotes.replaceAll((_, _) -> RemoteSettings.closed("in the configuration file, \"" + misplaced + "\" is outside the options of any remote"));
@@ -104,8 +109,6 @@ public final class ConfigurationReader {
         if (reader.peek() != JsonToken.OBJECT) {
             throw new AdministrationException("must be a JSON object");
         }
-        boolean hasRemotes = false;
-        boolean hasDatabases = false;
         reader.beginObject();
         while (reader.nextMember()) {
             switch (reader.name()) {
@@ -127,9 +130,6 @@ public final class ConfigurationReader {
             }
         }
         reader.expectEnd();
-        if (!hasRemotes || !hasDatabases) {
-            throw new AdministrationException("\"" + (hasRemotes ? "databases" : "remotes") + "\" is missing; add it (its value may be null)");
-        }
     }
 
     /** A member that contains a setting is misplaced too, whatever its own name. */

@@ -3,8 +3,10 @@ package dev.understudy.serve.transact;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -73,7 +75,8 @@ public final class LockTable {
         }
     }
 
-    private final Map<String, List<Waiter>> locks = new HashMap<>();
+    /** A client is in a line at most once, and is found there by its hash code, which must not change. */
+    private final Map<String, SequencedMap<Client, Waiter>> locks = new HashMap<>();
     private final AtomicLong numbers;
     /** The number of the last request. */
     private long requests;
@@ -145,14 +148,13 @@ public final class LockTable {
 
     private void settle() {
         if (suspended) {
-            locks.forEach((lock, line) -> line.forEach(waiter -> waiter.set(lock, false)));
+            locks.forEach((lock, line) -> line.values().forEach(waiter -> waiter.set(lock, false)));
         } else if (!decidedElsewhere) {
             locks.forEach((lock, line) -> {
-                Waiter holder = line.stream().filter(waiter -> waiter.holds).findFirst().orElse(line.getFirst());
-                line.remove(holder);
-                line.addFirst(holder);
+                Waiter holder = holderOrFirst(line);
+                line.putFirst(holder.client, holder);
                 holder.set(lock, true);
-                line.forEach(waiter -> waiter.isNews = false);
+                line.values().forEach(waiter -> waiter.isNews = false);
             });
         }
     }
@@ -169,25 +171,29 @@ public final class LockTable {
 
     /** @param leavesIfRobbed see {@link Claim#stole} */
     public synchronized boolean lock(Client client, String lock, boolean steal, boolean leavesIfRobbed) {
-        List<Waiter> line = locks.computeIfAbsent(lock, name -> new ArrayList<>(1));
+        SequencedMap<Client, Waiter> line = locks.computeIfAbsent(lock, name -> LinkedHashMap.newLinkedHashMap(1));
         Waiter waiter = new Waiter(request(), client, leavesIfRobbed);
         if (steal) {
             rob(lock, line);
-            line.addFirst(waiter);
+            line.putFirst(client, waiter);
             waiter.holds = !suspended;
             waiter.isNews = decidedElsewhere;
         } else {
-            line.add(waiter);
+            line.putLast(client, waiter);
             waiter.holds = line.size() == 1 && isFirstComeFirstServed();
         }
         return waiter.holds;
     }
 
-    private static void rob(String lock, List<Waiter> line) {
+    private static Waiter holderOrFirst(SequencedMap<Client, Waiter> line) {
+        return line.values().stream().filter(waiter -> waiter.holds).findFirst().orElse(line.firstEntry().getValue());
+    }
+
+    private static void rob(String lock, SequencedMap<Client, Waiter> line) {
         if (!line.isEmpty()) {
-            Waiter victim = line.stream().filter(waiter -> waiter.holds).findFirst().orElse(line.getFirst());
+            Waiter victim = holderOrFirst(line);
             if (victim.stole) {
-                line.remove(victim);
+                line.remove(victim.client);
             }
             victim.isNews = false;
             victim.set(lock, false);
@@ -196,20 +202,21 @@ public final class LockTable {
 
     /** Takes a client out of the line for a lock; the first of those who are left is told that it holds the lock. */
     public synchronized void unlock(Client client, String lock) {
-        List<Waiter> line = locks.get(lock);
+        SequencedMap<Client, Waiter> line = locks.get(lock);
         Waiter leaving = find(client, lock);
         if (leaving == null) {
             return;
         }
-        line.removeIf(waiter -> waiter.client == client);
+        line.remove(client);
         if (leaving.holds && released != null) {
             released.add(lock);
         }
         if (line.isEmpty()) {
             locks.remove(lock);
         } else if (isFirstComeFirstServed()) {
-            line.getFirst().holds = true;
-            line.getFirst().client.locked(lock);
+            Waiter next = line.firstEntry().getValue();
+            next.holds = true;
+            next.client.locked(lock);
         }
         request();
     }
@@ -220,7 +227,7 @@ public final class LockTable {
     }
 
     public synchronized boolean isHeld(String lock) {
-        return locks.getOrDefault(lock, List.of()).stream().anyMatch(waiter -> waiter.holds);
+        return locks.containsKey(lock) && holderOrFirst(locks.get(lock)).holds;
     }
 
     public synchronized boolean isHeldBy(Client client, String lock) {
@@ -234,7 +241,7 @@ public final class LockTable {
     }
 
     private Waiter find(Client client, String lock) {
-        return locks.getOrDefault(lock, List.of()).stream().filter(waiter -> waiter.client == client).findFirst().orElse(null);
+        return locks.containsKey(lock) ? locks.get(lock).get(client) : null;
     }
 
     // ---- with other servers ----
@@ -258,7 +265,7 @@ public final class LockTable {
     /** Who is in line, for the server that decides. */
     public synchronized Lines lines() {
         List<Claim> claims = new ArrayList<>();
-        locks.forEach((lock, line) -> line.forEach(waiter -> claims.add(new Claim(waiter.number, lock,
+        locks.forEach((lock, line) -> line.values().forEach(waiter -> claims.add(new Claim(waiter.number, lock,
                 !waiter.holds ? ClaimState.WAITS : waiter.isNews ? ClaimState.STEALS : ClaimState.HOLDS, waiter.stole))));
         return new Lines(requests, claims);
     }
@@ -272,18 +279,18 @@ public final class LockTable {
      */
     public synchronized void decided(long version, Set<Long> holders, Set<Long> gone) {
         locks.forEach((lock, line) -> {
-            boolean isStolenSince = line.stream().anyMatch(waiter -> waiter.number > version && waiter.holds);
-            line.stream().filter(waiter -> waiter.number <= version).forEach(waiter -> {
+            boolean isStolenSince = line.values().stream().anyMatch(waiter -> waiter.number > version && waiter.holds);
+            line.values().stream().filter(waiter -> waiter.number <= version).forEach(waiter -> {
                 waiter.isNews = false;
                 waiter.set(lock, !suspended && !isStolenSince && holders.contains(waiter.number));
             });
         });
-        locks.values().removeIf(line -> line.removeIf(waiter -> gone.contains(waiter.number)) && line.isEmpty());
+        locks.values().removeIf(line -> line.values().removeIf(waiter -> gone.contains(waiter.number)) && line.isEmpty());
     }
 
     /** Nobody knows who holds a lock now, so nobody here does. A steal that has yet to be decided stays. */
     public synchronized void lose() {
-        locks.forEach((lock, line) -> line.stream().filter(waiter -> !waiter.isNews).forEach(waiter -> waiter.set(lock, false)));
+        locks.forEach((lock, line) -> line.values().stream().filter(waiter -> !waiter.isNews).forEach(waiter -> waiter.set(lock, false)));
     }
 
     /** Puts a client of another server in line. If it holds the lock already, it keeps that if nothing is decided yet and nobody else does. */
@@ -292,13 +299,13 @@ public final class LockTable {
             lock(client, claim.lock, true, claim.stole);
             return;
         }
-        List<Waiter> line = locks.computeIfAbsent(claim.lock, name -> new ArrayList<>(1));
+        SequencedMap<Client, Waiter> line = locks.computeIfAbsent(claim.lock, name -> LinkedHashMap.newLinkedHashMap(1));
         Waiter waiter = new Waiter(request(), client, claim.stole);
-        if (claim.state == ClaimState.HOLDS && decidedElsewhere && line.stream().noneMatch(other -> other.holds)) {
-            line.addFirst(waiter);
+        if (claim.state == ClaimState.HOLDS && decidedElsewhere && line.values().stream().noneMatch(other -> other.holds)) {
+            line.putFirst(client, waiter);
             waiter.holds = true;
         } else {
-            line.add(waiter);
+            line.putLast(client, waiter);
             waiter.holds = line.size() == 1 && isFirstComeFirstServed();
         }
     }

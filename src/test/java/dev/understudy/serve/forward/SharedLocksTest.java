@@ -23,13 +23,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SharedLocksTest implements SharedLocks.Decider {
     private final SharedLocks locks = new SharedLocks(noTimer(), () -> List.of(this));
     private final LockTable table = locks.firstTable();
-    private final Recorder holder = new Recorder(new ArrayList<>());
-    private final Recorder waiter = new Recorder(new ArrayList<>());
+    private final Recorder holder = new Recorder();
+    private final Recorder waiter = new Recorder();
     private long nowMs;
     private boolean leads = true;
     private boolean isMereCopy;
 
-    private record Recorder(List<String> heard) implements LockTable.Client {
+    private static final class Recorder implements LockTable.Client {
+        private final List<String> heard = new ArrayList<>();
+
         @Override
         public void locked(String lock) {
             heard.add("locked");

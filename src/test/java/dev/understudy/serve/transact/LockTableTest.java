@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Who holds a lock and who is told, as with the peer (its quirks included). */
@@ -51,6 +52,20 @@ class LockTableTest {
         assertEquals(List.of(), takeTold());
         assertFalse(table.isHeldBy(carl, "l"));
         assertTrue(table.lock(bert, "l", false));
+    }
+
+    @Test
+    void aLongLineKeepsItsOrderWhenClientsLeaveIt() {
+        List<LockTable.Client> line = IntStream.range(0, 5_000).mapToObj(i -> client("c" + i)).toList();
+        line.forEach(client -> table.lock(client, "l", false));
+        for (int i = line.size() - 1; i > 0; i -= 2) {
+            table.unlock(line.get(i), "l");
+        }
+        takeTold();
+        for (int i = 2; i < line.size(); i += 2) {
+            table.unlock(line.get(i - 2), "l");
+            assertEquals(List.of("c" + i + " locked l"), takeTold());
+        }
     }
 
     @Test

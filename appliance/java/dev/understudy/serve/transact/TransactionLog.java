@@ -10,10 +10,9 @@ import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.DatumText;
 import dev.understudy.data.schema.TableSchema;
-import java.util.Map;
+import java.util.Collections;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +21,7 @@ final class TransactionLog {
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
     private static final RateLimit LIMIT = new RateLimit(30, 60);
 
-    private final Map<String, Boolean> tables = new ConcurrentHashMap<>();
+    private final SortedMap<String, Boolean> tables = new ConcurrentSkipListMap<>();
     private volatile boolean anyOn;
 
     TransactionLog(DatabaseSchema schema) {
@@ -37,7 +36,7 @@ final class TransactionLog {
     }
 
     SortedMap<String, Boolean> tables() {
-        return new TreeMap<>(tables);
+        return Collections.unmodifiableSortedMap(tables);
     }
 
     void log(Changes changes) {

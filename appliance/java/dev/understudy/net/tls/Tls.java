@@ -28,6 +28,7 @@ public final class Tls {
     private volatile TlsContext context;
     /** Why the files that the settings name did not do when they were read last, or null. */
     private volatile String trouble;
+    private volatile boolean keepsIdentity;
 
     /** @param background reads files that nobody waits for */
     public Tls(Executor background) {
@@ -45,6 +46,11 @@ public final class Tls {
                 background.execute(this::current);
             }
         }
+    }
+
+    /** Whether a key and certificate that are loaded stay in use, whatever becomes of their files. CAs and revocation lists are still reread. */
+    public void setKeepsIdentity(boolean keeps) {
+        keepsIdentity = keeps;
     }
 
     /** What a handshake made now is to use; null when the settings or their files do not do, which has been logged. Reads files. */
@@ -110,7 +116,8 @@ public final class Tls {
     /** The context for what the settings and their files say now; null when there is none, which has been logged. May read files. */
     private synchronized TlsContext refresh(boolean retries) {
         TlsSettings wanted = settings;
-        List<Object> stamps = stamps(wanted);
+        boolean keeps = keepsIdentity && context != null;
+        List<Object> stamps = stamps(wanted, keeps);
         if (wanted.equals(loadedSettings) && stamps.equals(loadedStamps) && !(retries && trouble != null)) {
             return context;
         }
@@ -125,8 +132,8 @@ public final class Tls {
             LOG.warn("Peer certificate validation disabled (this is a security risk)");
         }
         try {
-            TlsContext loaded = TlsContext.load(wanted, revocations);
-            if (context != null || trouble != null) {
+            TlsContext loaded = keeps ? context.withSameIdentity(wanted, revocations) : TlsContext.load(wanted, revocations);
+            if (!keeps && context != null || trouble != null) {
                 LOG.info("certificate files have changed and were read again; the certificate is valid until {}", loaded.notAfter().toInstant());
             }
             context = loaded;
@@ -161,9 +168,9 @@ public final class Tls {
         return !refusesPeers();
     }
 
-    private static List<Object> stamps(TlsSettings settings) {
+    private static List<Object> stamps(TlsSettings settings, boolean keepsIdentity) {
         List<Object> stamps = new ArrayList<>();
-        for (Path path : new Path[] {settings.privateKey(), settings.certificate(), settings.trustPath(),
+        for (Path path : new Path[] {keepsIdentity ? null : settings.privateKey(), keepsIdentity ? null : settings.certificate(), settings.trustPath(),
             settings.peerCaCertificate(), settings.crl()}) {
             try {
                 // The change time also covers a chown that makes a file readable.

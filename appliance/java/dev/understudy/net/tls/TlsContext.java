@@ -107,6 +107,11 @@ public final class TlsContext {
         }
     }
 
+    /** Keeps our key and certificates, and takes all else from the settings. */
+    TlsContext withSameIdentity(TlsSettings settings, RevocationWatch watch) throws UnusableException {
+        return load(settings, watch, identity);
+    }
+
     /** Keeps our key and certificates, and rereads only the CAs and revocation lists. Returns this context if they have not changed. */
     TlsContext withCurrentAuthorities(TlsSettings settings, RevocationWatch watch) throws UnusableException {
         Authorities now = readAuthorities(settings, missingAuthority(settings) == null ? settings.trustPath() : null,

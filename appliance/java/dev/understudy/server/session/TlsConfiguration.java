@@ -128,9 +128,25 @@ public final class TlsConfiguration {
                 .filter(column -> column != null)
                 .toList();
         String caCert = value(names.caCert());
-        tls.configure(new TlsSettings(file(names.privateKey()), file(names.certificate()), caCert == null ? null : trust(caCert),
+        // As with the peer, the loaded pair stays until both columns are filled again. The operator may be replacing its files.
+        boolean isCleared = isCleared(names.privateKey()) || isCleared(names.certificate());
+        if (isCleared) {
+            tls.setKeepsIdentity(true);
+        }
+        tls.configure(new TlsSettings(file(names.privateKey(), isCleared), file(names.certificate(), isCleared), caCert == null ? null : trust(caCert),
                 file(names.peerCaCert()), value(names.protocols()), value(names.ciphers()), value(names.ciphersuites()),
                 value(names.serverName()), names.serverCertificates(), file(names.crl())));
+        tls.setKeepsIdentity(isCleared);
+    }
+
+    /** Whether a column has lost its value. A copy that is not available may only lag. */
+    private boolean isCleared(String name) {
+        DatabaseColumn column = found.containsKey(name) ? find(name) : null;
+        return column != null && column.database().model().isAvailable() && column.firstString() == null;
+    }
+
+    private Path file(String name, boolean keepsFormer) {
+        return keepsFormer && found.containsKey(name) ? path(found.get(name)) : file(name);
     }
 
     private TlsSettings.Trust trust(String caCert) {

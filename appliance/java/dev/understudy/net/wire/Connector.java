@@ -73,6 +73,8 @@ public final class Connector implements AutoCloseable {
     private volatile Connection connection;
     private ScheduledFuture<?> timer;
     private Channel attempt;
+    /** The connection of that attempt, once its TLS handshake has begun; or null. */
+    private Connection handshaking;
     private int attemptNumber;
     private int firstAddress;
     private int nextRemote;
@@ -332,9 +334,15 @@ public final class Connector implements AutoCloseable {
 
     private void abandonAttempt() {
         attemptNumber++;
-        if (attempt != null) {
-            attempt.close();
-            attempt = null;
+        Channel abandoned = attempt;
+        attempt = null;
+        if (handshaking != null) {
+            // TLS delays the closing of a channel. Its handshake could succeed meanwhile, and must not open the connection.
+            handshaking.close(CloseReason.local("connection attempt abandoned"));
+            handshaking = null;
+        }
+        if (abandoned != null) {
+            abandoned.close();
         }
     }
 
@@ -350,6 +358,7 @@ public final class Connector implements AutoCloseable {
         made.setPortProbe(new PortProbe(remote, channel.remoteAddress(), loop.eventLoop(), this::bootstrap));
         if (remote.transport() == Transport.TLS) {
             attempt = channel;
+            handshaking = made;
             TlsHandshake.connect(loops, made, tls, ((PortPlace) remote.place()).host());
         } else {
             made.open();
@@ -360,6 +369,7 @@ public final class Connector implements AutoCloseable {
         @Override
         public ConnectionHandler opened(Connection made) {
             attempt = null;
+            handshaking = null;
             connection = made;
             reconnect.connected(IoLoop.nowMs());
             step();

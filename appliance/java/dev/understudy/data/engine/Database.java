@@ -19,6 +19,7 @@ public final class Database {
     private final UuidSource uuids;
     private final Interner interner;
     private long atomCount;
+    private long changedTables;
     /** The last contents, once a conversion has taken the rows; else null. */
     private DatabaseSnapshot formerContents;
 
@@ -138,6 +139,22 @@ public final class Database {
     /** How many atoms all rows hold. */
     public long atomCount() {
         return atomCount;
+    }
+
+    /** The bit of a table in a set of tables. With more than 64 tables some share one, so a set may have too many. */
+    static long bit(TableSchema table) {
+        return 1L << table.index();
+    }
+
+    void noteChanged(TableSchema table) {
+        changedTables |= bit(table);
+    }
+
+    /** The tables that transactions have changed since the last call, also by being undone. Compare with {@link OperationSurvey#awaitedTables}. */
+    public long takeChangedTables() {
+        long tables = changedTables;
+        changedTables = 0;
+        return tables;
     }
 
     void addAtoms(long delta) {

@@ -24,6 +24,21 @@ public final class OperationSurvey {
                 && !(operation.find(Operation.Member.TIMEOUT, JsonToken.NUMBER) && reader.readNumber() && reader.longValue() == 0));
     }
 
+    /**
+     * The tables whose changes can end a blocked request, as bits. Those are all if it writes or asserts a lock before a "wait", because such an operation
+     * can begin to fail for other reasons.
+     */
+    public static long awaitedTables(JsonReader reader, Database database) {
+        long[] tables = {0};
+        boolean[] mayFail = {false};
+        boolean awaitsAll = any(reader, operation -> {
+            mayFail[0] |= operation.kind().modifies || operation.kind() == Kind.ASSERT;
+            tables[0] |= operation.kind() == Kind.WAIT ? Database.bit(operation.table(database).schema()) : 0;
+            return mayFail[0] && operation.kind() == Kind.WAIT;
+        });
+        return awaitsAll ? -1 : tables[0];
+    }
+
     /** Whether there is an "assert" of a lock. */
     public static boolean asserts(JsonReader reader, String lock) {
         return any(reader, operation -> operation.kind() == Kind.ASSERT && lock.equals(operation.findId(Operation.Member.LOCK)));

@@ -341,6 +341,7 @@ public final class Transaction {
                 }
             }
             if (!rows.isEmpty()) {
+                database.noteChanged(edits.table.schema());
                 changes.add(new TableChanges(edits.table.schema(), rows));
             }
         }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Transactor {
     /** What a transaction may take on an I/O loop. */
     private static final EffortLimit ON_LOOP = new EffortLimit(4096, 1 << 17, 256, 1 << 20);
-    /** Waiting transactions are executed again right after each batch. Those of a client that has more than this take turns with other clients. */
+    /** Waiting transactions are executed again right after a batch that changes their tables. Those of a client with more than this take turns. */
     private static final int PROMPT_WAITS_LIMIT = 64;
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
     private static final RateLimit FAILED_WRITES = new RateLimit(5, 5);
@@ -214,7 +214,7 @@ public final class Transactor {
             }
             case TransactOutcome.Waiting(long timeoutMillis) -> {
                 batch.answers().truncate(answerFrom);
-                waiting.add(transaction, timeoutMillis, context.elapsedMillis());
+                waiting.add(transaction, database, timeoutMillis, context.elapsedMillis());
                 transaction.setBlocked();
                 transaction.letOthersPass();
             }
@@ -395,7 +395,7 @@ public final class Transactor {
     /** Ends the batch, and those that come of the transactions that waited for it. */
     private void finishBatches() {
         while (finishBatch()) {
-            for (PendingTransaction transaction : waiting.outdate()) {
+            for (PendingTransaction transaction : waiting.outdate(database.takeChangedTables())) {
                 if (waiting.countOf(transaction.client()) > PROMPT_WAITS_LIMIT || transaction.isLong() || !execute(transaction, false)) {
                     retry.accept(transaction);
                 }

@@ -1,5 +1,9 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.OperationSurvey;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,11 +22,18 @@ final class WaitingTransactions {
     private final Consumer<PendingTransaction> retry;
     private final Map<PendingTransaction, Alarm> waiting = new LinkedHashMap<>();
     private final Map<Object, Integer> countsByLane = new HashMap<>();
-    /** Those that have been executed since the database last changed. */
-    private final Set<PendingTransaction> current = new LinkedHashSet<>();
+    /** By the tables that they wait for, those that have been executed since these last changed. */
+    private final Map<Long, Set<PendingTransaction>> current = new HashMap<>();
+    private long lastNumber;
 
-    /** When a transaction is executed again although nothing changed; no future when it waits for ever. */
-    private record Alarm(long timeoutMillis, Future<?> future) {
+    /**
+     * When a transaction is executed again.
+     *
+     * @param future null when it waits for ever
+     * @param tables as {@link OperationSurvey#awaitedTables}
+     * @param number lower for one that began to wait earlier
+     */
+    private record Alarm(long timeoutMillis, Future<?> future, long tables, long number) {
         void cancel() {
             if (future != null) {
                 future.cancel(false);
@@ -42,9 +53,10 @@ final class WaitingTransactions {
      * @param timeoutMillis for how long after it was made; {@link Long#MAX_VALUE} for ever
      * @param elapsedMillis how long ago it was made
      */
-    void add(PendingTransaction transaction, long timeoutMillis, long elapsedMillis) {
-        current.add(transaction);
+    void add(PendingTransaction transaction, Database database, long timeoutMillis, long elapsedMillis) {
         Alarm known = waiting.get(transaction);
+        long tables = known != null ? known.tables : OperationSurvey.awaitedTables(transaction.params(), database);
+        current.computeIfAbsent(tables, _ -> new LinkedHashSet<>()).add(transaction);
         if (known != null && known.timeoutMillis == timeoutMillis && elapsedMillis < timeoutMillis) {
             return;
         } else if (known != null) {
@@ -52,7 +64,8 @@ final class WaitingTransactions {
         } else {
             countsByLane.merge(transaction.client().lane(), 1, Integer::sum);
         }
-        waiting.put(transaction, new Alarm(timeoutMillis, timeoutMillis == Long.MAX_VALUE ? null : schedule(transaction, timeoutMillis - elapsedMillis)));
+        Future<?> future = timeoutMillis == Long.MAX_VALUE ? null : schedule(transaction, timeoutMillis - elapsedMillis);
+        waiting.put(transaction, new Alarm(timeoutMillis, future, tables, known != null ? known.number : ++lastNumber));
     }
 
     private Future<?> schedule(PendingTransaction transaction, long delayMillis) {
@@ -68,9 +81,9 @@ final class WaitingTransactions {
         if (waiting.isEmpty()) {
             return false;
         }
-        current.remove(transaction);
         Alarm alarm = waiting.remove(transaction);
         if (alarm != null) {
+            current.computeIfPresent(alarm.tables, (_, same) -> same.remove(transaction) && same.isEmpty() ? null : same);
             alarm.cancel();
             countsByLane.compute(transaction.client().lane(), (same, count) -> count == 1 ? null : count - 1);
         }
@@ -86,10 +99,14 @@ final class WaitingTransactions {
         return List.copyOf(waiting.keySet());
     }
 
-    /** The database has changed. Returns the transactions to execute again, without those that wait for their turn already. */
-    List<PendingTransaction> outdate() {
-        List<PendingTransaction> outdated = List.copyOf(current);
-        outdated.forEach(current::remove);
+    /** Some tables have changed. Returns the transactions to execute again, oldest first, without those that wait for their turn already. */
+    List<PendingTransaction> outdate(long changedTables) {
+        if (current.isEmpty()) {
+            return List.of();
+        }
+        List<PendingTransaction> outdated = new ArrayList<>();
+        current.entrySet().removeIf(group -> (group.getKey() & changedTables) != 0 && outdated.addAll(group.getValue()));
+        outdated.sort(Comparator.comparingLong(transaction -> waiting.get(transaction).number));
         return outdated;
     }
 

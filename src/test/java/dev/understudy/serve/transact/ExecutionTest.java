@@ -170,6 +170,38 @@ class ExecutionTest {
     }
 
     @Test
+    void aWaitIsExecutedAgainOnlyWhenItsTableChanges() {
+        theatre.submit(await(1, ",'timeout':5000"));
+        theatre.run();
+        // The alarm does not fire, so only another execution can notice that the time is up.
+        theatre.nowMs += 5000;
+        theatre.submit("{'op':'insert','table':'b','row':{}},{'op':'comment','comment':''}");
+        assertEquals(List.of("commit 1", "2 " + INSERTED, "batch"), theatre.run());
+        theatre.insert(2);
+        assertTrue(theatre.run().getLast().matches("1 .*'error':'timed out'.*"));
+    }
+
+    @Test
+    void waitsForDifferentTablesEndOldestFirst() {
+        theatre.submit(await(1, "").replace("'a'", "'b'"));
+        theatre.submit(await(1, ""));
+        theatre.submit(await(1, "") + "," + await(1, "").replace("'a'", "'b'"));
+        theatre.run();
+        theatre.submit("{'op':'insert','table':'a','row':{'k':1}},{'op':'insert','table':'b','row':{'k':1}}");
+        assertEquals(List.of("1 [{}]", "2 [{}]", "3 [{},{}]"), theatre.run().stream().filter(line -> line.contains("[{}")).toList());
+    }
+
+    @Test
+    void anyCommitEndsAWaitWhoseLockIsLost() {
+        theatre.locks.add("l");
+        theatre.submit("{'op':'assert','lock':'l'}," + await(1, ""));
+        theatre.run();
+        theatre.locks.clear();
+        theatre.submit("{'op':'insert','table':'b','row':{}}");
+        assertTrue(theatre.run().getLast().matches("1 .*'error':'not owner'.*"));
+    }
+
+    @Test
     void waitsThatSatisfyEachOtherAllEnd() {
         theatre.submit(await(2, "") + ",{'op':'insert','table':'a','row':{'k':3}}");
         theatre.submit(await(1, "") + ",{'op':'insert','table':'a','row':{'k':2}}");

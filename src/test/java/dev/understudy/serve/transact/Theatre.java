@@ -25,10 +25,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A database on a stage: one table, time and threads moved by hand, a journal that fails when told to, and everything that is told noted. */
+/** A database on a stage: two tables, time and threads moved by hand, a journal that fails when told to, and everything that is told noted. */
 final class Theatre implements AutoCloseable {
     static final String SCHEMA = """
-            {"name":"T","version":"1.0.0","tables":{"a":{"isRoot":true,"columns":{"k":{"type":"integer"},"n":{"type":"string"}},"indexes":[["k"]]}}}
+            {"name":"T","version":"1.0.0","tables":{"a":{"isRoot":true,"columns":{"k":{"type":"integer"},"n":{"type":"string"}},"indexes":[["k"]]},
+            "b":{"isRoot":true,"columns":{"k":{"type":"integer"}}}}}
             """;
 
     final FaultyJournal journal = new FaultyJournal();

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * What Linux says of a process, in /proc.
@@ -31,21 +29,21 @@ record ProcessFigures(long pid) {
         return micros(CHILDREN_USER_TIME_FIELD, CHILDREN_SYSTEM_TIME_FIELD);
     }
 
-    /** The exact CPU time of each thread in nanoseconds, by its id. A JVM's compilers are left out, because they rest once it is warm. */
-    Map<String, Long> threadNanos() throws IOException {
-        Map<String, Long> nanos = new HashMap<>();
+    /** The exact CPU time, including that of threads that have ended. A JVM's compilers are left out, because they rest once it is warm. */
+    long workNanos() throws IOException {
+        long compilerNanos = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
             for (Path thread : threads) {
                 try {
-                    if (!Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
-                        nanos.put(thread.getFileName().toString(), Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]));
+                    if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                        compilerNanos += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]);
                     }
                 } catch (IOException e) {
                     // The thread has just ended.
                 }
             }
         }
-        return nanos;
+        return CpuClock.nanos(pid) - compilerNanos;
     }
 
     private double micros(int userField, int systemField) throws IOException {

@@ -120,17 +120,16 @@ public final class WidthBench {
     }
 
     private static double batchMs(Subject subject, WidthSite site, Call call, int calls) throws IOException {
-        Map<String, Long> before = serverNanos(subject, site);
+        long before = serverNanos(subject, site);
         double commandsBefore = SELF.childrenCpuMicros();
         for (int i = 0; i < calls; i++) {
             call.run();
         }
-        return (SELF.childrenCpuMicros() - commandsBefore) / 1e3
-                + serverNanos(subject, site).entrySet().stream().mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L)).sum() / 1e6;
+        return (SELF.childrenCpuMicros() - commandsBefore) / 1e3 + (serverNanos(subject, site) - before) / 1e6;
     }
 
-    private static Map<String, Long> serverNanos(Subject subject, WidthSite site) throws IOException {
-        return subject.countsServer() ? site.server().figures().threadNanos() : Map.of();
+    private static long serverNanos(Subject subject, WidthSite site) throws IOException {
+        return subject.countsServer() ? site.server().figures().workNanos() : 0;
     }
 
     private void print(List<WidthRow> rows) {

@@ -50,6 +50,8 @@ public final class Configurator {
     /** What the databases were told about other servers, by their names in the configuration. */
     private final Map<String, PairSettings> pairs = new TreeMap<>();
     private volatile Configuration present = Configuration.EMPTY;
+    /** Whether the configuration file has faults that keep the server degraded. */
+    private boolean hasFaults;
 
     /**
      * What could not be done, in the peer's words, and why.
@@ -131,7 +133,7 @@ public final class Configurator {
     /** Gives a new server its configuration. Returns the reasons why it must not start, which are logged too. */
     public synchronized List<String> start(ParsedConfiguration wanted) {
         Stream.concat(wanted.misplaced().stream(), wanted.ignored().stream()).forEach(remark -> LOG.warn("{}", remark));
-        server.setConfigurationFaults(wanted.misplaced());
+        setFaults(wanted.misplaced());
         return logged(configure(wanted.configuration(), true));
     }
 
@@ -144,9 +146,10 @@ public final class Configurator {
         });
     }
 
-    /** Only reports the faults that a reload of the file would find. */
+    /** Only reports the faults that a reload of the file would find. A correction clears earlier ones only if the server already runs as the file says. */
     public synchronized void review(ConfigurationFile file) {
-        reported(file, (_, _) -> List.of());
+        reported(file, (wanted, _) -> hasFaults && !wanted.configuration().equals(present)
+                ? List.of("the configuration in " + file.path() + " passes the check, but has not been applied") : List.of());
     }
 
     /** @param use runs if the file passes the check, and returns its own faults */
@@ -167,8 +170,13 @@ public final class Configurator {
             faults.add(e.getMessage());
         }
         faults.forEach(fault -> LOG.warn("{}", fault));
-        server.setConfigurationFaults(List.copyOf(faults));
+        setFaults(faults);
         return faults;
+    }
+
+    private void setFaults(List<String> faults) {
+        hasFaults = !faults.isEmpty();
+        server.setConfigurationFaults(List.copyOf(faults));
     }
 
     private boolean stays(String name, Configuration wanted) {

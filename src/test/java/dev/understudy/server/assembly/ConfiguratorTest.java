@@ -188,6 +188,19 @@ class ConfiguratorTest {
     }
 
     @Test
+    void aCorrectedFileIsAFaultUntilItIsApplied() throws IOException {
+        make("one");
+        String text = "{'remotes':null,'databases':{'one.db':null},POLICY}";
+        configurator.start(file(text.replace("POLICY", "'commit-policy':'sync-strict'")).read());
+        String corrected = text.replace("POLICY", "'understudy':{'databases':{'one.db':{'commit-policy':'sync-strict'}}}");
+        configurator.review(file(corrected));
+        assertTrue(findings().toString().contains("has not been applied"), findings()::toString);
+        assertEquals(List.of(), load(corrected));
+        configurator.review(file(corrected.replace("sync-strict", "sync")));
+        assertEquals(List.of(), findings());
+    }
+
+    @Test
     void filesOfClustersAreNamed() throws IOException {
         Path schema = Files.writeString(directory.resolve("schema"), TestServer.SCHEMA);
         Program.of(ServerKind.PEER.tool(), "create-cluster", directory + "/c.db", schema.toString(), "unix:" + directory + "/raft").output();

@@ -104,7 +104,8 @@ public final class AgentMain {
     /** Applies changed parameters to the running server. */
     private void reload() {
         List<String> known = TextFiles.read(directory.resolve("known"));
-        if (!known.contains(parameters.configuration())) {
+        // A failed reload leaves its file behind, and the server degraded.
+        if (!known.contains(parameters.configuration()) || !TextFiles.read(directory.resolve("configuration")).contains(parameters.configuration())) {
             TextFiles.write(directory.resolve("configuration"), List.of(parameters.configuration()));
             server.ask("ovsdb-server/reload");
         }

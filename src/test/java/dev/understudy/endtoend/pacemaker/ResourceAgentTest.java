@@ -275,6 +275,23 @@ class ResourceAgentTest {
         }
     }
 
+    @Test
+    void aParameterThatIsPutBackAfterAFailedReloadReachesTheServer() throws Exception {
+        chooseFreePorts();
+        assertEquals(new Outcome(0, ""), run("start"));
+        try {
+            String remotes = parameters.get("remotes");
+            parameters.put("remotes", remotes + " ptpc:1");
+            assertEquals(1, run("reload-agent").status());
+            parameters.put("remotes", remotes);
+            assertEquals(new Outcome(0, ""), run("reload-agent"));
+            String configuration = Files.readString(directory.resolve("understudy-server/configuration"));
+            assertTrue(configuration.contains("{\"" + remotes + "\":null}"), configuration);
+        } finally {
+            assertEquals(0, run("stop").status());
+        }
+    }
+
     /** What the register answers to a question on a cluster of three nodes, whose cibadmin lacks the options that Pacemaker announces to take away. */
     private String register(String question) throws IOException {
         Path values = directory.resolve("values");

@@ -18,8 +18,8 @@ final class InstanceFile {
     /** An option and a value with blanks between them, as on a command line. */
     private static final Pattern TWO_WORDS = Pattern.compile("(--[^ \t=]*|-[^ \t=])[ \t]+(.*)", Pattern.DOTALL);
     private static final Pattern COMMENT = Pattern.compile("[ \t]+#.*", Pattern.DOTALL);
-    /** An option without its dashes or with typographic ones, or a remote alone. */
-    private static final Pattern DASHLESS = Pattern.compile("(?!relay:)(\\p{Pd}.*|[A-Za-z][\\w-]*([=:].*|[ \t].*)?)", Pattern.DOTALL);
+    /** An option without its dashes or with typographic ones, or a remote alone. A database that is missing may have a blank in its name. */
+    private static final Pattern DASHLESS = Pattern.compile("(?!relay:|[^=]*\\.db$)(\\p{Pd}.*|[A-Za-z][\\w-]*([=:].*|[ \t].*)?)", Pattern.DOTALL);
 
     private InstanceFile() {}
 

@@ -227,7 +227,7 @@ target/release-%/target/understudy.jar:
 
 # The Debian package of a release. gzip is faster than its default compression.
 target/release-%/understudy.deb: target/release-%/target/understudy.jar
-	cd $(@D) && $(MVN) -B -q -Ppackages -Dmaven.test.skip -Dpackage.compression=gzip package
+	cd $(@D) && $(MVN) -B -q -Ppackages -Dpackage.compression=gzip exec:exec@stage exec:exec@deb
 	cp $(@D)/target/understudy_*.deb $@
 
 .PRECIOUS: target/release-%/target/understudy.jar

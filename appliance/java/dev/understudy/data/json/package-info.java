@@ -6,6 +6,8 @@
  * one text of a stream ends. The dialect is the peer's: integers are signed 64-bit, a number that is mathematically
  * integral is an integer, the last of two equal members counts, a NUL character is refused, nesting is limited.
  *
+ * <p>{@link dev.understudy.data.json.JsonRecords} binds our own records with Jackson.
+ *
  * <p>This package knows nothing of databases, sockets or files.
  */
 package dev.understudy.data.json;

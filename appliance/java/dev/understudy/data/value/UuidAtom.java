@@ -1,5 +1,9 @@
 package dev.understudy.data.value;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Objects;
+
 /** A UUID, ordered by its 128 bits as an unsigned number. */
 public final class UuidAtom extends Atom {
     public static final UuidAtom ZERO = new UuidAtom(0, 0);
@@ -64,6 +68,11 @@ public final class UuidAtom extends Atom {
         return parse(ascii, 0, ascii.length);
     }
 
+    @JsonCreator
+    private static UuidAtom fromJson(String text) {
+        return Objects.requireNonNull(parse(text), "UUID expected");
+    }
+
     public long high() {
         return high;
     }
@@ -96,6 +105,7 @@ public final class UuidAtom extends Atom {
         return (int) (mixed >>> 32);
     }
 
+    @JsonValue
     @Override
     public String toString() {
         return new java.util.UUID(high, low).toString();

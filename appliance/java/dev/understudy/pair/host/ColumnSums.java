@@ -1,9 +1,8 @@
 package dev.understudy.pair.host;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.TableSnapshot;
-import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.store.archive.RowHash;
 import java.util.Arrays;
@@ -18,7 +17,7 @@ import java.util.TreeMap;
  *
  * @param sums by {@code TABLE.COLUMN}
  */
-record ColumnSums(SortedMap<String, Long> sums) {
+record ColumnSums(@JsonValue SortedMap<String, Long> sums) {
     static final ColumnSums NONE = new ColumnSums(Collections.emptySortedMap());
 
     /** Reads every row. */
@@ -39,20 +38,5 @@ record ColumnSums(SortedMap<String, Long> sums) {
     /** Whether a column that both have differs. */
     boolean contradicts(ColumnSums other) {
         return sums.entrySet().stream().anyMatch(sum -> !sum.getValue().equals(other.sums.getOrDefault(sum.getKey(), sum.getValue())));
-    }
-
-    static ColumnSums read(JsonReader reader) {
-        SortedMap<String, Long> sums = new TreeMap<>();
-        reader.beginObject();
-        while (reader.nextMember()) {
-            sums.put(reader.name(), reader.readLong());
-        }
-        return new ColumnSums(sums);
-    }
-
-    void write(JsonWriter out) {
-        out.beginObject();
-        sums.forEach((column, sum) -> out.name(column).value(sum.longValue()));
-        out.endObject();
     }
 }

@@ -1,26 +1,28 @@
 package dev.understudy.pair.host;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.json.JsonRecords;
 import dev.understudy.data.json.JsonText;
-import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.pair.peering.PartnerKeys;
 import dev.understudy.pair.protocol.PersistentFacts;
-import dev.understudy.pair.protocol.PersistentFactsText;
-import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.disk.Disk;
 import dev.understudy.store.disk.SmallFile;
 import dev.understudy.store.record.Position;
-import dev.understudy.store.record.PositionText;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -42,7 +44,23 @@ public final class FactsFile {
      * @param dateMs when, in ms since 1970; 0 when an earlier version wrote the file
      * @param contents empty unless the server was active
      */
-    record Stopped(Position position, String schema, long dateMs, ColumnSums contents) {}
+    record Stopped(@JsonSetter(nulls = Nulls.FAIL) Position position, @JsonSetter(nulls = Nulls.FAIL) String schema,
+            @JsonProperty("time") long dateMs, ColumnSums contents) {
+        Stopped {
+            contents = Objects.requireNonNullElse(contents, ColumnSums.NONE);
+        }
+    }
+
+    /**
+     * The file's text.
+     *
+     * @param partners null in a file of version 1.0.0
+     * @param schema any JSON value
+     */
+    private record Stored(String server, String key, StoredFacts facts, @JsonSetter(nulls = Nulls.SET) Map<ServerId, String> partners, Object schema,
+            long indexOffset, boolean mirror, Stopped stopped, List<RoleChange> history) {}
+
+    private record SchemaName(String name) {}
 
     /** Held while the file is written. Taken before this object's lock, which guards the fields. */
     private final Object saving = new Object();
@@ -76,86 +94,30 @@ public final class FactsFile {
         FactsFile facts = new FactsFile(SmallFile.beside(database, ENDING, disk));
         byte[] text = facts.file.read();
         if (text != null) {
-            facts.read(new JsonReader(text));
+            facts.read(text);
         }
         return facts;
     }
 
-    private void read(JsonReader reader) {
+    private void read(byte[] text) {
+        Stored stored;
         try {
-            Map<ServerId, String> stored = null;
-            reader.beginObject();
-            while (reader.nextMember()) {
-                switch (reader.name()) {
-                    case "server" -> server = reader.readString();
-                    case "key" -> key = reader.readString();
-                    case "facts" -> facts = PersistentFactsText.read(reader);
-                    case "partners" -> stored = readPartners(reader);
-                    case "mirror" -> {
-                        wasMirror = reader.readBoolean();
-                        mirror = wasMirror;
-                    }
-                    case "schema" -> schema = JsonText.canonical(reader);
-                    case "index_offset" -> indexOffset = reader.readLong();
-                    case "stopped" -> readStopped(reader);
-                    case "history" -> readHistory(reader);
-                    default -> reader.skipValue();
-                }
-            }
-            reader.expectEnd();
-            if (facts != null) {
-                storedPartners = stored != null ? stored : facts.members().stream().collect(Collectors.toMap(member -> member, _ -> PartnerKeys.NEVER_STORED));
-            }
+            stored = JsonRecords.read(text, Stored.class);
+            schema = stored.schema() == null ? null : JsonText.canonical(new JsonReader(JsonRecords.write(stored.schema())));
         } catch (JsonException e) {
             throw new OvsdbException(ErrorTag.SYNTAX_ERROR, file.path() + ": the replication state file is damaged (" + e.getMessage() + ")" + REPAIR_HINT);
         }
-    }
-
-    private static Map<ServerId, String> readPartners(JsonReader reader) {
-        Map<ServerId, String> stored = new TreeMap<>();
-        reader.beginObject();
-        while (reader.nextMember()) {
-            stored.put(new ServerId(reader.name()), reader.readString());
-        }
-        return stored;
-    }
-
-    private void readStopped(JsonReader reader) {
-        Position position = null;
-        String sum = "";
-        long dateMs = 0;
-        ColumnSums contents = ColumnSums.NONE;
-        reader.beginObject();
-        while (reader.nextMember()) {
-            switch (reader.name()) {
-                case "contents" -> contents = ColumnSums.read(reader);
-                case "position" -> position = PositionText.read(reader);
-                case "schema" -> sum = reader.readString();
-                case "time" -> dateMs = reader.readLong();
-                default -> reader.skipValue();
-            }
-        }
-        stopped = position == null ? null : new Stopped(position, sum, dateMs, contents);
-    }
-
-    private void readHistory(JsonReader reader) {
-        reader.beginArray();
-        while (reader.nextElement()) {
-            long time = 0;
-            String role = "";
-            Epoch epoch = Epoch.NONE;
-            String reason = "";
-            reader.beginObject();
-            while (reader.nextMember()) {
-                switch (reader.name()) {
-                    case "time" -> time = reader.readLong();
-                    case "role" -> role = reader.readString();
-                    case "epoch" -> epoch = PersistentFactsText.readEpoch(reader);
-                    case "reason" -> reason = reader.readString();
-                    default -> reader.skipValue();
-                }
-            }
-            add(new RoleChange(time, role, epoch, reason));
+        server = stored.server();
+        key = stored.key();
+        wasMirror = stored.mirror();
+        mirror = wasMirror;
+        indexOffset = stored.indexOffset();
+        stopped = stored.stopped();
+        stored.history().forEach(this::add);
+        if (stored.facts() != null) {
+            facts = stored.facts().toFacts();
+            storedPartners = stored.partners() != null ? stored.partners()
+                    : facts.members().stream().collect(Collectors.toMap(member -> member, _ -> PartnerKeys.NEVER_STORED));
         }
     }
 
@@ -227,18 +189,7 @@ public final class FactsFile {
 
     /** The name of the database that the facts are about; null when there are no facts, or an earlier version wrote them without the schema. */
     synchronized String database() {
-        if (facts == null || schema == null) {
-            return null;
-        }
-        JsonReader reader = new JsonReader(schema);
-        reader.beginObject();
-        while (reader.nextMember()) {
-            if (reader.name().equals("name")) {
-                return reader.readString();
-            }
-            reader.skipValue();
-        }
-        return null;
+        return facts == null || schema == null ? null : JsonRecords.read(schema, SchemaName.class).name();
     }
 
     /** Takes note of the database's schema. It is written with the next save. */
@@ -342,51 +293,16 @@ public final class FactsFile {
                         + "; it was removed, or the server is stopping");
             }
             boolean isMirror = mirror;
-            file.replace(text(isMirror));
+            file.replace(JsonRecords.write(stored(isMirror)));
             wasMirror = isMirror;
         }
     }
 
-    private synchronized byte[] text(boolean isMirror) {
-        JsonWriter writer = new JsonWriter();
-        writer.beginObject();
-        if (server != null) {
-            writer.name("server").value(server);
+    private synchronized Stored stored(boolean isMirror) {
+        if (facts == null) {
+            return new Stored(server, key, null, null, null, 0, isMirror, stopped, List.copyOf(history));
         }
-        if (key != null) {
-            writer.name("key").value(key);
-        }
-        if (facts != null) {
-            PersistentFactsText.write(writer.name("facts"), facts);
-            writer.name("partners").beginObject();
-            (partners != null ? partners.of(facts.members()) : storedPartners)
-                    .forEach((member, fingerprint) -> writer.name(member.name()).value(fingerprint));
-            writer.endObject();
-        }
-        if (facts != null && schema != null) {
-            writer.name("schema").raw(schema);
-        }
-        if (facts != null && indexOffset > 0) {
-            writer.name("index_offset").value(indexOffset);
-        }
-        if (isMirror) {
-            writer.name("mirror").value(true);
-        }
-        if (stopped != null) {
-            PositionText.write(writer.name("stopped").beginObject().name("position"), stopped.position());
-            writer.name("schema").value(stopped.schema()).name("time").value(stopped.dateMs());
-            stopped.contents().write(writer.name("contents"));
-            writer.endObject();
-        }
-        writer.name("history").beginArray();
-        for (RoleChange change : history) {
-            writer.beginObject();
-            writer.name("time").value(change.timeMs()).name("role").value(change.role());
-            PersistentFactsText.write(writer.name("epoch"), change.epoch());
-            writer.name("reason").value(change.reason());
-            writer.endObject();
-        }
-        writer.endArray().endObject().put('\n');
-        return writer.toByteArray();
+        return new Stored(server, key, StoredFacts.of(facts), partners != null ? partners.of(facts.members()) : storedPartners,
+                schema == null ? null : new RawValue(new String(schema, StandardCharsets.UTF_8)), indexOffset, isMirror, stopped, List.copyOf(history));
     }
 }

@@ -1,13 +1,18 @@
 package dev.understudy.pair.peering;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonToken;
+import dev.understudy.data.json.JsonRecords;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.BadMessageException;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.Position;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -24,8 +29,8 @@ import java.util.TreeMap;
  * @param partners the fingerprints of the other servers that it knows; optional, because version 1.0.0 sends none
  * @param databases what it has, by name
  */
-record Hello(long protocol, ServerId server, String instance, String key, String fingerprint, Map<ServerId, String> partners,
-        Map<String, Described> databases) {
+record Hello(long protocol, @JsonSetter(nulls = Nulls.FAIL) ServerId server, String instance, String key, String fingerprint,
+        Map<ServerId, String> partners, Map<String, Described> databases) {
     /** What this server speaks, and the lowest that it accepts. */
     static final long PROTOCOL = 3;
     /** A longer text is cut. Only a refusal can be this long in a server's hello. */
@@ -41,7 +46,9 @@ record Hello(long protocol, ServerId server, String instance, String key, String
      * @param role {@code active}, {@code backup}, ...; {@code standalone} when no other server has to do with it yet
      * @param refusal why it takes no writes although it is active, or null
      */
-    record Described(Position position, String schema, String version, Epoch epoch, String role, String refusal) {
+    record Described(@JsonSetter(nulls = Nulls.FAIL) @JsonFormat(shape = JsonFormat.Shape.ARRAY) Position position,
+            @JsonSetter(nulls = Nulls.FAIL) String schema, String version, @JsonFormat(shape = JsonFormat.Shape.ARRAY) Epoch epoch, String role,
+            String refusal) {
         /** The role of one that takes a copy of another in the place of its own, whatever that is. */
         static final String REPLACING = "replacing";
         /** The role of one that follows another row by row, and whose records nobody can share. */
@@ -49,6 +56,14 @@ record Hello(long protocol, ServerId server, String instance, String key, String
         /** The role of one that takes writes and that nobody follows yet. */
         static final String STANDALONE = "standalone";
         private static final String ACTIVE = "active";
+
+        Described {
+            schema = cut(schema);
+            version = cut(Objects.requireNonNullElse(version, ""));
+            epoch = Objects.requireNonNullElse(epoch, Epoch.NONE);
+            role = Objects.requireNonNullElse(role, "");
+            refusal = cut(refusal);
+        }
 
         /** Whether clients write to it. */
         boolean isWritten() {
@@ -80,105 +95,31 @@ record Hello(long protocol, ServerId server, String instance, String key, String
     }
 
     void write(JsonWriter out) {
-        out.beginObject().name("protocol").value(protocol).name("server").value(server.name()).name("instance").value(instance);
-        if (key != null) {
-            out.name("key").value(key);
-        }
-        if (fingerprint != null) {
-            out.name("fingerprint").value(fingerprint);
-        }
-        out.name("partners").beginObject();
-        partners.forEach((partner, itsFingerprint) -> out.name(partner.name()).value(itsFingerprint));
-        out.endObject().name("databases").beginObject();
-        databases.forEach((name, described) -> {
-            out.name(name).beginObject();
-            MessageWriter.position(out.name("position"), described.position());
-            out.name("schema").value(described.schema()).name("version").value(described.version());
-            MessageWriter.epoch(out.name("epoch"), described.epoch());
-            out.name("role").value(described.role());
-            if (described.refusal() != null) {
-                out.name("refusal").value(described.refusal());
-            }
-            out.endObject();
-        });
-        out.endObject().endObject();
+        out.raw(JsonRecords.write(this));
     }
 
     /** Reads what {@link #write} writes, and what later protocols add to it. */
     static Hello read(JsonReader reader) {
-        long protocol = 0;
-        String server = null;
-        String instance = "";
-        String key = null;
-        String fingerprint = null;
-        Map<ServerId, String> partners = new TreeMap<>();
-        Map<String, Described> databases = new TreeMap<>();
-        require(reader.peek() == JsonToken.OBJECT, "object expected");
-        reader.beginObject();
-        while (reader.nextMember()) {
-            switch (reader.name()) {
-                case "protocol" -> protocol = reader.readLong();
-                case "server" -> server = string(reader);
-                case "instance" -> instance = string(reader);
-                case "key" -> key = string(reader);
-                case "fingerprint" -> fingerprint = string(reader);
-                case "partners" -> readPartners(reader, partners);
-                case "databases" -> readDatabases(reader, databases);
-                default -> reader.skipValue();
-            }
+        Hello sent;
+        try {
+            sent = JsonRecords.readMessage(reader, Hello.class);
+        } catch (JsonException e) {
+            throw new BadMessageException(PeerMethod.HELLO + ": " + cut(e.getMessage()));
         }
-        require(protocol > 0 && server != null, "protocol or server is missing");
-        require(ServerId.isValid(server), "the server's name is not valid");
-        return new Hello(protocol, new ServerId(server), instance, key, fingerprint, partners, databases);
+        require(sent.protocol > 0, "protocol is missing");
+        require(ServerId.isValid(sent.server.name()), "the server's name is not valid");
+        require(sent.partners.size() <= MessageLimits.PEERS, "more than " + MessageLimits.PEERS + " partners");
+        for (Described described : sent.databases.values()) {
+            require(described.role.matches("[a-z]{0,32}"), "the role is not a word");
+            require(described.position.index() >= 0 && described.epoch.number() >= 0, "a position or epoch is negative");
+        }
+        sent.partners.replaceAll((_, itsFingerprint) -> cut(itsFingerprint));
+        return new Hello(sent.protocol, sent.server, cut(Objects.requireNonNullElse(sent.instance, "")), cut(sent.key), cut(sent.fingerprint),
+                new TreeMap<>(sent.partners), new TreeMap<>(sent.databases));
     }
 
-    private static void readPartners(JsonReader reader, Map<ServerId, String> partners) {
-        require(reader.peek() == JsonToken.OBJECT, "object expected");
-        reader.beginObject();
-        while (reader.nextMember()) {
-            require(partners.size() < MessageLimits.PEERS, "more than " + MessageLimits.PEERS + " partners");
-            partners.put(new ServerId(reader.name()), string(reader));
-        }
-    }
-
-    private static void readDatabases(JsonReader reader, Map<String, Described> databases) {
-        require(reader.peek() == JsonToken.OBJECT, "object expected");
-        reader.beginObject();
-        while (reader.nextMember()) {
-            require(databases.size() < MessageLimits.HELLO_DATABASES, "more than " + MessageLimits.HELLO_DATABASES + " databases");
-            databases.put(reader.name(), readDescribed(reader));
-        }
-    }
-
-    private static Described readDescribed(JsonReader reader) {
-        Position position = null;
-        String schema = null;
-        String version = "";
-        Epoch epoch = Epoch.NONE;
-        String role = "";
-        String refusal = null;
-        require(reader.peek() == JsonToken.OBJECT, "object expected");
-        reader.beginObject();
-        while (reader.nextMember()) {
-            switch (reader.name()) {
-                case "position" -> position = MessageReader.positionHere(reader);
-                case "schema" -> schema = string(reader);
-                case "version" -> version = string(reader);
-                case "epoch" -> epoch = MessageReader.epochHere(reader);
-                case "role" -> role = string(reader);
-                case "refusal" -> refusal = string(reader);
-                default -> reader.skipValue();
-            }
-        }
-        require(position != null && schema != null, "position or schema is missing");
-        require(role.matches("[a-z]{0,32}"), "the role is not a word");
-        return new Described(position, schema, version, epoch, role, refusal);
-    }
-
-    private static String string(JsonReader reader) {
-        require(reader.peek() == JsonToken.STRING, "string expected");
-        String text = reader.readString();
-        return text.substring(0, Math.min(text.length(), TEXT_LIMIT_CHARACTERS));
+    private static String cut(String text) {
+        return text == null ? null : text.substring(0, Math.min(text.length(), TEXT_LIMIT_CHARACTERS));
     }
 
     private static void require(boolean holds, String what) {

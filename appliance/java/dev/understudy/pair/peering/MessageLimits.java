@@ -16,8 +16,6 @@ public final class MessageLimits {
     static final int SILENCE_QUEUE_BYTES = 64 << 10;
     /** When this much of one connection's messages waits for the executor, the connection is not read. */
     static final int BACKLOG_BYTES = 64 << 10;
-    /** How many databases a hello names; one with more is refused. */
-    static final int HELLO_DATABASES = 10_000;
     /** How many servers may be connected as followers; one more is refused. */
     static final int PEERS = 1_000;
     /** A window has room for this many messages, unless they would be shorter than the minimum. */

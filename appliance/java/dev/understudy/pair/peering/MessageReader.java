@@ -31,23 +31,9 @@ final class MessageReader {
     private final JsonReader reader;
 
     MessageReader(JsonRpcMessage notification) {
-        this(notification.method(), notification.params());
+        method = notification.method();
+        reader = notification.params();
         reader.beginArray();
-    }
-
-    private MessageReader(String method, JsonReader reader) {
-        this.method = method;
-        this.reader = reader;
-    }
-
-    /** Reads a position before which a reader stands. */
-    static Position positionHere(JsonReader reader) {
-        return new MessageReader(PeerMethod.HELLO, reader).positionHere();
-    }
-
-    /** Reads an epoch before which a reader stands. */
-    static Epoch epochHere(JsonReader reader) {
-        return new MessageReader(PeerMethod.HELLO, reader).epochHere();
     }
 
     String database() {
@@ -233,10 +219,6 @@ final class MessageReader {
 
     Epoch epoch() {
         next();
-        return epochHere();
-    }
-
-    private Epoch epochHere() {
         require(reader.peek() == JsonToken.ARRAY, "epoch expected");
         reader.beginArray();
         Epoch epoch = new Epoch(number(), new ServerId(string()));

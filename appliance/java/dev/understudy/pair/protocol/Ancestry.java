@@ -1,5 +1,10 @@
 package dev.understudy.pair.protocol;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
@@ -33,11 +38,13 @@ public record Ancestry(List<Branch> branches, SortedSet<ServerId> holders, boole
         LOSSY;
 
         /** For files and messages. */
+        @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
 
         /** An unknown word overrides nothing. */
+        @JsonCreator
         public static Basis of(String word) {
             return ASSUMED.word().equals(word) ? ASSUMED : LOSSY.word().equals(word) ? LOSSY : PROVEN;
         }
@@ -49,7 +56,8 @@ public record Ancestry(List<Branch> branches, SortedSet<ServerId> holders, boole
      * @param parent the index of the record before the first
      * @param beganMs the date, which tells a restored server's branch from the one that it has forgotten; 0 after a switchover
      */
-    public record Branch(Epoch epoch, long parent, long beganMs, Basis basis) {}
+    public record Branch(@JsonSetter(nulls = Nulls.FAIL) Epoch epoch, long parent, @JsonProperty("began") long beganMs,
+            @JsonSetter(nulls = Nulls.FAIL) Basis basis) {}
 
     public Ancestry {
         branches = List.copyOf(branches);

@@ -1,5 +1,8 @@
 package dev.understudy.serve.role;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+
 /**
  * The time from the promotion of one active server to that of the next. A later one has a higher number; with a register that all agree on, no two have the
  * same. Where none can (a person promoted two servers that do not see each other), the name decides, so that one of them gives way when they meet.
@@ -7,7 +10,7 @@ package dev.understudy.serve.role;
  * @param number counts from 1
  * @param active the server that was promoted
  */
-public record Epoch(long number, ServerId active) implements Comparable<Epoch> {
+public record Epoch(long number, @JsonSetter(nulls = Nulls.FAIL) ServerId active) implements Comparable<Epoch> {
     /** Before the first promotion. */
     public static final Epoch NONE = new Epoch(0, new ServerId(""));
 

@@ -3,6 +3,7 @@ package dev.understudy.serve.role;
 import dev.understudy.store.record.Position;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -21,6 +22,7 @@ public record Register(long version, Epoch epoch, SortedSet<ServerId> inSync, Po
     public static final Register NONE = new Register(0, Epoch.NONE, Collections.emptySortedSet(), null);
 
     public Register {
+        epoch = Objects.requireNonNullElse(epoch, Epoch.NONE);
         inSync = Collections.unmodifiableSortedSet(new TreeSet<>(inSync));
         if (version > 0 && !inSync.contains(epoch.active())) {
             throw new IllegalArgumentException("the active server of epoch " + epoch + " is missing from the recorded list of in-sync servers, " + inSync);

@@ -1,5 +1,6 @@
 package dev.understudy.serve.role;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.understudy.net.group.MemberAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,7 +9,7 @@ import java.util.regex.Pattern;
  * The name of a server among those that hold copies of one database. The constructor takes any text, because stored files must open whatever names they
  * hold. Check a name from the network with {@link #isValid} first.
  */
-public record ServerId(String name) implements Comparable<ServerId> {
+public record ServerId(@JsonValue String name) implements Comparable<ServerId> {
     /** Release 1.0.0 also accepts spaces before a --server-name, and an equals sign and more text after it. Its servers must still be able to pair. */
     private static final Pattern PADDED = Pattern.compile(" {0,8}([^=]*)(?:=[^\\p{C}\\p{Zl}\\p{Zp}]{0,64})?");
 

@@ -140,7 +140,7 @@ record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
         UuidAtom position = question.mark().id();
         PastRows rows = question.sums().size() == Buckets.COUNT ? awaitRows(digest, position) : null;
         if (rows == null) {
-            return new DigestMessage(digest.current(), false, List.of(), digest.totalAt(position), null, Map.of(), isMajority, 0);
+            return new DigestMessage(digest.current(), false, List.of(), digest.totalAt(position), null, Map.of(), isMajority);
         }
         Buckets scanned = Buckets.scan(rows, Pace.full());
         Long incremental = digest.totalAt(position);
@@ -150,7 +150,7 @@ record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
         List<Long> sums = scanned.sums();
         List<Long> differing = IntStream.range(0, Buckets.COUNT).filter(i -> !sums.get(i).equals(question.sums().get(i))).mapToObj(i -> (long) i).toList();
         return new DigestMessage(digest.current(), false, List.of(), scanned.total(), differing, Buckets.rows(rows, DigestMessage.listed(differing)),
-                isMajority, 0);
+                isMajority);
     }
 
     /** The server that asks may be a little ahead. */

@@ -1,19 +1,20 @@
 package dev.understudy.serve.verify;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.understudy.data.json.JsonException;
-import dev.understudy.data.json.JsonReader;
-import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.json.JsonRecords;
 import dev.understudy.data.value.UuidAtom;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * A question or an answer between two verifiers, as a JSON object. Unknown members are skipped.
  *
- * @param mark the sender's position and digest; null in the answer of a server that has no digest yet
+ * @param id the sender's position; null in the answer of a server that has no digest yet
+ * @param total the sender's digest there
  * @param isUrgent whether an operator waits
  * @param sums in a question: the sender's buckets, if it wants rows compared. Otherwise empty
  * @param totalThere in an answer: the digest at the question's position, or null
@@ -22,17 +23,27 @@ import java.util.TreeMap;
  * @param isMajority in an answer: whether a majority of the copies has the sender's contents
  * @param dataLimitBytes in an answer: how large the sender's databases may become; else 0
  */
-record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Long totalThere, List<Long> differing, Map<String, Long> rows,
-        boolean isMajority, long dataLimitBytes) {
+record DigestMessage(UuidAtom id, long total, @JsonProperty("urgent") boolean isUrgent, List<Long> sums, Long totalThere,
+        @JsonSetter(nulls = Nulls.SET) List<Long> differing, Map<String, Long> rows, @JsonProperty("majority") boolean isMajority,
+        @JsonProperty("data_limit") long dataLimitBytes) {
     static final int LISTED_BUCKETS = 4;
     static final DigestMessage NOT_READY = question(null, false, List.of());
 
+    DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Long totalThere, List<Long> differing, Map<String, Long> rows, boolean isMajority) {
+        this(mark == null ? null : mark.id(), mark == null ? 0 : mark.total(), isUrgent, sums, totalThere, differing, rows, isMajority, 0);
+    }
+
     static DigestMessage question(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums) {
-        return new DigestMessage(mark, isUrgent, sums, null, null, Map.of(), false, 0);
+        return new DigestMessage(mark, isUrgent, sums, null, null, Map.of(), false);
+    }
+
+    /** Null if the sender has no digest yet. */
+    LiveDigest.Mark mark() {
+        return id == null ? null : new LiveDigest.Mark(id, total);
     }
 
     DigestMessage withDataLimit(long limitBytes) {
-        return new DigestMessage(mark, isUrgent, sums, totalThere, differing, rows, isMajority, limitBytes);
+        return new DigestMessage(id, total, isUrgent, sums, totalThere, differing, rows, isMajority, limitBytes);
     }
 
     static BitSet listed(List<Long> differing) {
@@ -42,70 +53,15 @@ record DigestMessage(LiveDigest.Mark mark, boolean isUrgent, List<Long> sums, Lo
     }
 
     byte[] encode() {
-        JsonWriter out = new JsonWriter().beginObject().name("urgent").value(isUrgent).name("majority").value(isMajority);
-        out.name("data_limit").value(dataLimitBytes);
-        if (mark != null) {
-            out.name("id").value(mark.id().toString()).name("total").value(mark.total());
-        }
-        if (totalThere != null) {
-            out.name("total_there").value(totalThere.longValue());
-        }
-        write(out, "sums", sums);
-        write(out, "differing", differing);
-        out.name("rows").beginObject();
-        rows.forEach((row, hash) -> out.name(row).value(hash.longValue()));
-        return out.endObject().endObject().toByteArray();
-    }
-
-    private static void write(JsonWriter out, String name, List<Long> numbers) {
-        if (numbers != null) {
-            out.name(name).beginArray();
-            numbers.forEach(number -> out.value(number.longValue()));
-            out.endArray();
-        }
+        return JsonRecords.write(this);
     }
 
     /** @throws JsonException when it is malformed */
     static DigestMessage decode(byte[] text) {
-        JsonReader in = new JsonReader(text);
-        UuidAtom id = null;
-        long total = 0;
-        long dataLimitBytes = 0;
-        Long totalThere = null;
-        boolean isUrgent = false;
-        boolean isMajority = false;
-        List<Long> sums = List.of();
-        List<Long> differing = null;
-        Map<String, Long> rows = new TreeMap<>();
-        in.beginObject();
-        while (in.nextMember()) {
-            switch (in.name()) {
-                case "id" -> id = UuidAtom.parse(in.readString());
-                case "total" -> total = in.readLong();
-                case "total_there" -> totalThere = in.readLong();
-                case "data_limit" -> dataLimitBytes = in.readLong();
-                case "urgent" -> isUrgent = in.readBoolean();
-                case "majority" -> isMajority = in.readBoolean();
-                case "sums" -> sums = readNumbers(in);
-                case "differing" -> differing = readNumbers(in);
-                case "rows" -> {
-                    for (in.beginObject(); in.nextMember(); ) {
-                        rows.put(in.name(), in.readLong());
-                    }
-                }
-                default -> in.skipValue();
-            }
+        DigestMessage message = JsonRecords.read(text, DigestMessage.class);
+        if (message.sums.size() > Buckets.COUNT || message.differing != null && message.differing.size() > Buckets.COUNT) {
+            throw new JsonException("more than " + Buckets.COUNT + " buckets");
         }
-        return new DigestMessage(id == null ? null : new LiveDigest.Mark(id, total), isUrgent, sums, totalThere, differing, rows, isMajority, dataLimitBytes);
-    }
-
-    private static List<Long> readNumbers(JsonReader in) {
-        List<Long> numbers = new ArrayList<>();
-        for (in.beginArray(); in.nextElement(); numbers.add(in.readLong())) {
-            if (numbers.size() == Buckets.COUNT) {
-                throw new JsonException("more than " + Buckets.COUNT + " buckets");
-            }
-        }
-        return numbers;
+        return message;
     }
 }

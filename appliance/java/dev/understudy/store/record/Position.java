@@ -1,5 +1,7 @@
 package dev.understudy.store.record;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.understudy.data.value.UuidAtom;
 
 /**
@@ -9,7 +11,8 @@ import dev.understudy.data.value.UuidAtom;
  * @param index how many records came after the schema's, those that compactions have removed included
  * @param id the hash of all records up to here; what clients know as the transaction id of "monitor_cond_since"
  */
-public record Position(UuidAtom lineage, long index, UuidAtom id) {
+public record Position(@JsonSetter(nulls = Nulls.FAIL) UuidAtom lineage, @JsonSetter(nulls = Nulls.FAIL) long index,
+        @JsonSetter(nulls = Nulls.FAIL) UuidAtom id) {
     /** The index and the id, for people. */
     public String text() {
         return index + "/" + id;

@@ -22,7 +22,7 @@ class TerminalTextTest {
 
     @Test
     void topShowsEachTextOnItsLine() {
-        TopSample sample = new TopSample(0, "a", List.of(), 0, List.of(), List.of("x\n\033[2J"));
+        TopSample sample = new TopSample(0, "a", List.of(), 0, List.of(), List.of(), List.of("x\n\033[2J"));
         assertEquals("x\\n\\u001b[2J", TopScreen.lines(sample, sample, LocalTime.NOON).get(1));
     }
 }

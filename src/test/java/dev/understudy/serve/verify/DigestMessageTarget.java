@@ -12,7 +12,7 @@ public final class DigestMessageTarget implements FuzzTarget {
     public List<byte[]> seeds() {
         LiveDigest.Mark mark = new LiveDigest.Mark(UuidAtom.of(1, 2), -3);
         return List.of(DigestMessage.NOT_READY.encode(), DigestMessage.question(mark, true, List.of(1L, 2L)).encode(),
-                new DigestMessage(mark, false, List.of(), 4L, List.of(5L), Map.of("row", 6L), true, 7).encode());
+                new DigestMessage(mark, false, List.of(), 4L, List.of(5L), Map.of("row", 6L), true).withDataLimit(7).encode());
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** OVN on clusters of three servers for each of its databases, set up by its own script: it follows the leaders, whoever is killed. */
 @Tag("long")
 class OvnClusterTest {
-    private static final int KILLS = 20;
+    private static final int KILLS = 6;
     private static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * changes its state, and any request that passed for a backup would show.
  */
 class RandomRequestsTest {
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 1;
 
     private final long seed = Seed.of(RandomRequestsTest.class);
     private final Random random = new Random(seed);

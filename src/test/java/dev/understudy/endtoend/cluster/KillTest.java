@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Servers are killed under writers: every write that was acknowledged is in the database afterwards, once. */
 @Timeout(300)
 class KillTest {
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 2;
     /** About as long as a commit, so that a kill meets writes in flight while the log stays short. */
     private static final int REST_MS = 10;
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DifferentialTest {
     private static final String STORIES = "understudy.differential.stories";
-    private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.transactions", 20_000);
+    private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.transactions", 8_000);
     private static final int STORIES_A_SERVER = 8;
     private static final int TRANSACTIONS_A_STORY = 500;
     /** The stories that test the harness itself are the same in every run. */

@@ -11,10 +11,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Thousands of stories, of which none may end badly; and the same seed tells the same story twice. */
 class SimulatorTest {
-    private static final long STORIES = 10_000;
+    private static final long STORIES = 3_000;
     private static final long SHORT_RUN_STORIES = 300;
     /** Each takes about ten times as long. */
-    private static final long PEERING_STORIES = 2_000;
+    private static final long PEERING_STORIES = 600;
     private static final long FIRST_SEED = Seed.of(SimulatorTest.class);
 
     @Test

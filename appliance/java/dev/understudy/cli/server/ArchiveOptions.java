@@ -1,10 +1,13 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.serve.configuration.ArchiveSettings;
+import dev.understudy.serve.configuration.BackupSettings;
 import dev.understudy.serve.timeline.TimeText;
 import dev.understudy.store.archive.ArchiveLimits;
+import dev.understudy.store.archive.BackupPlace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The options that turn the archive on and limit it. */
+/** The options that turn the archive on, limit it, and say where its backups belong. */
 final class ArchiveOptions {
     private static final Pattern SIZE = Pattern.compile("(\\d{1,6})([KMGT])(?:I?B)?");
     private static final int UNIT_BITS = 10;
@@ -22,10 +25,13 @@ final class ArchiveOptions {
     private String directory;
     private ArchiveLimits limits = ArchiveLimits.DEFAULT;
     private boolean hasLimits;
+    private BackupSettings backup = BackupSettings.DEFAULT;
+    private boolean hasBackup;
 
     List<Option> options() {
         return Stream.of(Option.optional("archive", this::turnOn), Option.required("archive-max-age", this::setAge),
-                Option.required("archive-max-size", this::setSize)).map(Option::yielding).toList();
+                Option.required("archive-max-size", this::setSize), Option.required("backup-to", this::setDestination),
+                Option.required("backup-max-age", this::setBackupAge)).map(Option::yielding).toList();
     }
 
     private void turnOn(String value) {
@@ -37,11 +43,30 @@ final class ArchiveOptions {
     }
 
     private void setAge(String value) {
-        if (TimeText.spanMs(value) <= 0) {
-            throw new FatalException("--archive-max-age=" + value + ": must be a duration, such as 12h or 30d");
-        }
-        limits = new ArchiveLimits(TimeText.spanMs(value), limits.sizeBytes());
+        limits = new ArchiveLimits(spanMs("--archive-max-age", value), limits.sizeBytes());
         hasLimits = true;
+    }
+
+    private static long spanMs(String option, String value) {
+        if (TimeText.spanMs(value) <= 0) {
+            throw new FatalException(option + "=" + value + ": must be a duration, such as 12h or 30d");
+        }
+        return TimeText.spanMs(value);
+    }
+
+    /** A relative path is more likely a remote without its colon. */
+    private void setDestination(String value) {
+        BackupPlace destination = new BackupPlace(value);
+        if (!destination.isNamedRemote() && !value.startsWith("/") || !value.codePoints().allMatch(PlainText::isPlain)) {
+            throw new FatalException("--backup-to=" + value + ": must be an absolute directory, or REMOTE:PATH with a remote from rclone's configuration");
+        }
+        backup = new BackupSettings(destination, backup.maxAgeMs());
+        hasBackup = true;
+    }
+
+    private void setBackupAge(String value) {
+        backup = new BackupSettings(backup.destination(), spanMs("--backup-max-age", value));
+        hasBackup = true;
     }
 
     private void setSize(String value) {
@@ -59,7 +84,9 @@ final class ArchiveOptions {
     ArchiveSettings settings(UnaryOperator<String> lasting) {
         if (hasLimits && !isOn) {
             throw new FatalException("--archive-max-age and --archive-max-size need --archive");
+        } else if (hasBackup && !isOn) {
+            throw new FatalException("--backup-to and --backup-max-age need --archive, because a backup is a copy of the archive");
         }
-        return isOn ? new ArchiveSettings(directory == null ? null : Path.of(lasting.apply(directory)), limits) : null;
+        return isOn ? new ArchiveSettings(directory == null ? null : Path.of(lasting.apply(directory)), limits, backup) : null;
     }
 }

@@ -3,6 +3,7 @@ package dev.understudy.cli.understudy;
 import dev.understudy.base.memory.NoRoomException;
 import dev.understudy.base.vlog.PlainText;
 import dev.understudy.cli.Command;
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
 import dev.understudy.cli.ProgressBar;
@@ -14,9 +15,9 @@ import dev.understudy.serve.timeline.TimeText;
 import dev.understudy.serve.timeline.Timeline;
 import dev.understudy.serve.verify.Check;
 import dev.understudy.store.archive.Archive;
-import dev.understudy.store.archive.ArchiveBackup;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchiveReplay;
+import dev.understudy.store.archive.BackupPlace;
 import dev.understudy.store.disk.FilePaths;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The commands log, show, diff, undo, restore, backup and verify. A server carries them out, unless they need only an archive. */
@@ -39,6 +41,9 @@ final class TimelineCommands {
 
     private final String program;
     private final ServerCommands servers;
+    private final DefaultDirectories directories;
+    private final RcloneAccess remotes;
+    private final Supplier<List<String>> commandLine;
     private final BufferedReader in;
     private final PrintStream out;
     private final Map<String, String> given = new LinkedHashMap<>();
@@ -46,10 +51,15 @@ final class TimelineCommands {
     private final List<String> passed = new ArrayList<>();
     private boolean isConfirmed;
     private boolean prunes;
+    private boolean forgets;
 
-    TimelineCommands(String program, ServerCommands servers, BufferedReader in, PrintStream out) {
+    TimelineCommands(String program, ServerCommands servers, DefaultDirectories directories, Supplier<List<String>> commandLine, BufferedReader in,
+            PrintStream out) {
         this.program = program;
         this.servers = servers;
+        this.directories = directories;
+        this.remotes = new RcloneAccess(directories);
+        this.commandLine = commandLine;
         this.in = in;
         this.out = out;
     }
@@ -57,7 +67,7 @@ final class TimelineCommands {
     List<Option> options() {
         return Stream.concat(VALUES.stream().map(name -> Option.required(name, value -> give(name, value))),
                 Stream.of(Option.flag("yes", () -> isConfirmed = true), Option.flag("keep-later", () -> passed.add("--keep-later")),
-                        Option.flag("prune", () -> prunes = true))).map(Option::yielding).toList();
+                        Option.flag("prune", () -> prunes = true), Option.flag("forget", () -> forgets = true))).map(Option::yielding).toList();
     }
 
     private void give(String name, String value) {
@@ -81,8 +91,8 @@ final class TimelineCommands {
         }
         tasks.add(new Subcommand(new Command("verify", "[--json] [DB|--archive=DIRECTORY]", 0, 1, words -> refusable(() -> verify(words))),
                 List.of("target", "timeout", "json", "archive")));
-        tasks.add(new Subcommand(new Command("backup", "DIRECTORY [--prune]", 1, 1, words -> refusable(() -> backUp(words.getFirst()))),
-                List.of("target", "timeout", "db", "archive", "prune")));
+        tasks.add(new Subcommand(new Command("backup", "[DESTINATION] [--prune|--forget]", 0, 1, words -> refusable(() -> backUp(words))),
+                List.of("target", "timeout", "db", "archive", "prune", "forget")));
         return tasks;
     }
 
@@ -90,7 +100,7 @@ final class TimelineCommands {
         if (given.containsKey("archive") && servers.hasTarget()) {
             warn("warning: -t has no effect with --archive, which reads the archive without contacting a server");
         }
-        try {
+        try (remotes) {
             return command.getAsInt();
         } catch (ArchiveException e) {
             warn(e.getMessage());
@@ -138,7 +148,7 @@ final class TimelineCommands {
 
     private Source source() {
         if (given.containsKey("archive")) {
-            Path directory = Path.of(given.get("archive"));
+            Path directory = remotes.directory(given.get("archive"));
             Optional.ofNullable(given.get("db")).ifPresent(name -> Timeline.of(directory).requireDatabase(name));
             return new Source(directory, null);
         }
@@ -148,7 +158,7 @@ final class TimelineCommands {
     }
 
     private void warn(String text) {
-        System.err.println(program + ": " + text);
+        System.err.println(program + ": " + remotes.original(text));
     }
 
     private int change(Request.Kind kind, List<String> arguments) {
@@ -182,23 +192,19 @@ final class TimelineCommands {
                 .orElseThrow(() -> new FatalException("nothing was changed, because the plan has no fingerprint; upgrade the server to 1.0.0 or later"));
     }
 
-    private int backUp(String directory) {
-        if (directory.isEmpty()) {
+    private int backUp(List<String> operands) {
+        ArchiveBackupCommand backup = new ArchiveBackupCommand(this::ask, directories, remotes, given.get("db"), prunes, out, this::warn);
+        if (forgets && (prunes || !operands.isEmpty() || given.containsKey("archive"))) {
+            throw new FatalException("backup: --forget copies nothing, so it takes no destination, --prune or --archive");
+        } else if (operands.contains("")) {
             throw new FatalException("backup: the directory name is empty; give the directory to back up to");
+        } else if (given.containsKey("archive") && operands.isEmpty()) {
+            throw new FatalException("backup: with --archive, give the directory or REMOTE:PATH to back up to");
+        } else if (operands.isEmpty()) {
+            return forgets ? backup.forget() : backup.toDefault(commandLine.get());
         }
-        Source source = source();
-        ArchiveBackup.Result result = ArchiveBackup.run(source.directory, Path.of(directory), prunes);
-        result.faults().stream().distinct().forEach(fault -> warn("the backup is incomplete: " + fault));
-        Optional.ofNullable(result.setAside()).ifPresent(earlier -> warn("the backup's history has a gap, because the server's archive no longer reaches back "
-                + "to the previous backup; that backup was moved to " + earlier
-                + "; to avoid such gaps, back up more often, or raise the server's --archive-max-age and --archive-max-size"));
-        if (!result.faults().isEmpty()) {
-            warn("the intact files were copied" + (prunes ? ", and nothing was pruned" : "") + "; keep your earlier backups, and check this one with: "
-                    + "understudy verify --archive=" + FilePaths.shellWord(Path.of(directory)));
-            return ServerCommands.FAILED;
-        }
-        print("copied " + result.copiedBytes() + " bytes; " + directory + " holds " + describeEnd(Path.of(directory)) + "\n");
-        return source.lag == null ? 0 : ServerCommands.DEGRADED;
+        BackupPlace place = new BackupPlace(operands.getFirst());
+        return given.containsKey("archive") ? backup.copy(source().directory, place) : backup.to(place);
     }
 
     private static String describeEnd(Path archive) {
@@ -244,7 +250,7 @@ final class TimelineCommands {
             operands.forEach(servers::chooseByDatabase);
         }
         String answer = archive == null ? ask("verify", Stream.concat(servers.flags().stream(), operands.stream()).toList())
-                : Check.report(new TreeMap<>(Map.of(archive, verifyArchive(Path.of(archive)))), servers.flags().contains("--json"));
+                : Check.report(new TreeMap<>(Map.of(archive, verifyArchive(remotes.directory(archive)))), servers.flags().contains("--json"));
         print(answer);
         String result = answer.substring(answer.lastIndexOf("result"));
         boolean differs = result.contains("different");
@@ -255,7 +261,7 @@ final class TimelineCommands {
     }
 
     private int print(String text) {
-        out.print(PlainText.block(text));
+        out.print(PlainText.block(remotes.original(text)));
         out.flush();
         return 0;
     }

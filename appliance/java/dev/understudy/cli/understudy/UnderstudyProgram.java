@@ -68,7 +68,7 @@ final class UnderstudyProgram {
         ServerCommands servers = new ServerCommands(program, directories, instances, timeout, out);
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         Dialog dialog = new Dialog(Terminal.is(0), in, System.err);
-        TimelineCommands timeline = new TimelineCommands(program, servers, in, out);
+        TimelineCommands timeline = new TimelineCommands(program, servers, directories, () -> arguments, in, out);
         SetupCommand setup = new SetupCommand(directories, instances, programs, dialog, tls);
         RemoveCommand remove = new RemoveCommand(directories, instances, programs);
         options.addAll(servers.options());

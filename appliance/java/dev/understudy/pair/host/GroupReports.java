@@ -32,7 +32,7 @@ final class GroupReports {
     /** Of a database that this server serves alone, and that others are to find here. */
     static DatabaseReport alone(String self, String database, Position last, CommitPolicy policy, HealthJudgement judgement) {
         return new DatabaseReport(database, DatabaseReport.Role.ACTIVE, last.lineage().toString(), NO_EPOCH, self, last.index(), last.index(), true,
-                CommitPolicies.text(policy), judgement.health(), state(judgement, "read and write"), 0, "", "", judgement.isFit());
+                CommitPolicies.text(policy), health(judgement), state(judgement, "read and write"), 0, "", "", judgement.isFit());
     }
 
     static DatabaseReport report(ServerId self, DatabaseStatus status, HealthJudgement judgement) {
@@ -41,11 +41,16 @@ final class GroupReports {
         String source = roleStatus.isFollowing() && roleStatus.source() != null ? roleStatus.source().name() : "";
         return new DatabaseReport(status.database(), role(roleStatus.role()), roleStatus.last().lineage().toString(), roleStatus.epoch().number(),
                 roleStatus.epoch().active().name(), roleStatus.durable(), roleStatus.released(), isInSync, CommitPolicies.text(roleStatus.policy()),
-                judgement.health(), state(judgement, roleStatus.state()), status.changedMs(), status.reason(), source, judgement.isFit());
+                health(judgement), state(judgement, roleStatus.state()), status.changedMs(), status.reason(), source, judgement.isFit());
+    }
+
+    /** A witness takes a degraded server for one that may not take over, so backups of the archive do not count. */
+    private static Health health(HealthJudgement judgement) {
+        return judgement.withBackup(null).health();
     }
 
     private static String state(HealthJudgement judgement, String whenWell) {
-        return judgement.health() == Health.GOOD ? whenWell : judgement.findings().getFirst().reason();
+        return health(judgement) == Health.GOOD ? whenWell : judgement.withBackup(null).findings().getFirst().reason();
     }
 
     private static DatabaseReport.Role role(RoleStatus.Role role) {

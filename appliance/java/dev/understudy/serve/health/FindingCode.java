@@ -13,7 +13,7 @@ public enum FindingCode {
 
     DISK_STALLED("disk"), FILE_UNWRITABLE("file"), FILE_REMOVED("place"), FILE_DAMAGED("damage"), FILE_DIFFERS("file contents"), COPY_DIFFERS("contents"),
     SELF_REPAIRED("repair"), WRITES_DISCARDED("discarded"), ARCHIVE_LAGGING("archive"), ARCHIVE_DAMAGED("archive damage"), ARCHIVE_FULL("archive size"),
-    ARCHIVE_FUTURE_DATES("archive dates"),
+    ARCHIVE_FUTURE_DATES("archive dates"), BACKUP_MISSING("archive backup"), BACKUP_OVERDUE("archive backup"), BACKUP_FAILED("archive backup"),
 
     MEMORY_LOW("memory"), PEER_MEMORY_LOW("memory"), CLIENTS_THROTTLED("budget"), REMOTE_UNAVAILABLE("remote"), DRAINED("drain"),
 

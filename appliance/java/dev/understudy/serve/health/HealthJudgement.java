@@ -34,8 +34,10 @@ import java.util.stream.Stream;
  * @param backups how many other servers could take the place of this one, which is active, with nothing lost; {@link #UNKNOWN} when none is expected to
  * @param findings what an operator should know, the worst first; empty when there is nothing
  * @param archive what can be restored; null without an archive
+ * @param backup null unless backups of the archive are expected
  */
-public record HealthJudgement(boolean isServing, boolean isFit, long backups, List<Finding> findings, Resilience resilience, Window archive) {
+public record HealthJudgement(boolean isServing, boolean isFit, long backups, List<Finding> findings, Resilience resilience, Window archive,
+        BackupStatus backup) {
     public static final long UNKNOWN = -1;
     /** Of a database that has come since the judgements were made. */
     public static final HealthJudgement NOTHING_KNOWN = new HealthJudgement(false, false, UNKNOWN, List.of(), Resilience.NONE, null);
@@ -44,6 +46,21 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
 
     public HealthJudgement {
         findings = List.copyOf(findings);
+    }
+
+    public HealthJudgement(boolean isServing, boolean isFit, long backups, List<Finding> findings, Resilience resilience, Window archive) {
+        this(isServing, isFit, backups, findings, resilience, archive, null);
+    }
+
+    /**
+     * Replaces the state of the archive's backups. It can make the database degraded, but never affects service or a failover.
+     *
+     * @param status null for none
+     */
+    public HealthJudgement withBackup(BackupStatus status) {
+        List<Finding> all = Stream.concat(findings.stream().filter(finding -> !finding.subject().equals(FindingCode.BACKUP_FAILED.subject(""))),
+                Stream.ofNullable(status).flatMap(each -> each.finding().stream())).sorted(Comparator.comparing(Finding::health).reversed()).toList();
+        return new HealthJudgement(isServing, isFit, backups, all, resilience, archive, status);
     }
 
     /** Of a process that serves no database. */

@@ -261,6 +261,10 @@ public final class Timeline {
         return describe(archive.intactEnd(), times);
     }
 
+    public static String describeEnd(Archive archive, TimeText times) {
+        return new Timeline(archive, null, null, null, null).describeEnd(times);
+    }
+
     private String describe(Point point, TimeText times) {
         return archive.parser(point.segment()).schema().name() + " as it was after " + archive.transactions(point.segment()).limit(point.count())
                 .reduce((_, later) -> later).map(last -> "transaction " + last.id() + " of " + times.format(last.provenance().dateMs()))

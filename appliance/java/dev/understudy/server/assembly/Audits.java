@@ -2,8 +2,10 @@ package dev.understudy.server.assembly;
 
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.ArchiveSettings;
+import dev.understudy.serve.health.BackupStatus;
 import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.timeline.Archiver;
+import dev.understudy.serve.timeline.BackupWatch;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
@@ -12,6 +14,7 @@ import dev.understudy.serve.verify.Verifier;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,14 +27,20 @@ import java.util.stream.Stream;
 /** The archives and the verifiers of a server's databases. Thread-safe. */
 public final class Audits implements AutoCloseable {
     private final ArchiveSettings settings;
+    private final String serverName;
     private final WorkerThreads threads;
     private final Map<String, Archiver> archivers = new ConcurrentSkipListMap<>();
+    private final Map<String, BackupWatch> backupWatches = new ConcurrentHashMap<>();
     private final Map<String, Verifier> verifiers = new ConcurrentSkipListMap<>();
     private final Set<String> relayed = ConcurrentHashMap.newKeySet();
 
-    /** @param settings null if nothing is archived */
-    Audits(ArchiveSettings settings, WorkerThreads threads) {
+    /**
+     * @param settings null if nothing is archived
+     * @param serverName null if the operator gave none
+     */
+    Audits(ArchiveSettings settings, String serverName, WorkerThreads threads) {
         this.settings = settings;
+        this.serverName = serverName;
         this.threads = threads;
     }
 
@@ -44,6 +53,8 @@ public final class Audits implements AutoCloseable {
     synchronized void follow(ServedDatabase database, Path file, Copies copies, BooleanSupplier isCurrent) {
         verifiers.computeIfAbsent(database.name(), name -> new Verifier(copies, file != null, threads)).follow(database);
         if (settings != null && file != null) {
+            backupWatches.computeIfAbsent(database.name(), name -> new BackupWatch(settings.directoryOf(name, file),
+                    Objects.toString(settings.backup().destination(), ""), System::currentTimeMillis, threads.database("backup-watch")));
             archivers.computeIfAbsent(database.name(),
                     name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), copies, isCurrent, threads)).follow(database);
         } else if (file == null) {
@@ -75,6 +86,33 @@ public final class Audits implements AutoCloseable {
                     + "name the database with --db; this server archives " + String.join(", ", archivers.keySet()));
         }
         return chosen;
+    }
+
+    /**
+     * The lines of {@code understudy/backup-plan}.
+     *
+     * @param database null for all
+     */
+    public List<String> backupPlan(String database) {
+        Map<String, Archiver> chosen = new TreeMap<>(archivers);
+        if (database != null || chosen.isEmpty()) {
+            Archiver only = choose(database);
+            chosen.values().removeIf(archiver -> archiver != only);
+        }
+        return Stream.concat(Stream.of(Objects.toString(settings.backup().destination(), ""), Objects.toString(serverName, "").strip()),
+                chosen.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue().directory())).toList();
+    }
+
+    /** @throws AdministrationException when the database has no archive */
+    public BackupWatch backupWatch(String database) {
+        choose(database);
+        return backupWatches.get(database);
+    }
+
+    /** Null if no backups of the database are expected. Does not wait. */
+    BackupStatus backupStatus(String database) {
+        return Optional.ofNullable(backupWatches.get(database)).map(BackupWatch::state)
+                .map(state -> new BackupStatus(state, settings.backup().maxAgeMs(), System.currentTimeMillis())).orElse(null);
     }
 
     /**
@@ -134,6 +172,7 @@ public final class Audits implements AutoCloseable {
         relayed.remove(database);
         Optional.ofNullable(verifiers.remove(database)).ifPresent(Verifier::close);
         Optional.ofNullable(archivers.remove(database)).ifPresent(Archiver::close);
+        backupWatches.remove(database);
     }
 
     @Override

@@ -145,7 +145,8 @@ final class HealthWatch implements AutoCloseable {
                         new HealthFacts.Memory(budget.bytes(Use.DATA), budget.dataLimitBytes(), budget.isUnderPressure(),
                                 sources.audits().othersLimits(database.name())), sources.readiness().findings(database.name()));
                 HealthJudgement judgement = HealthJudgement.of(facts);
-                all.put(database.name(), dated(database.name(), sources.drain().isOn() ? judgement.drained() : judgement));
+                all.put(database.name(), dated(database.name(), (sources.drain().isOn() ? judgement.drained() : judgement)
+                        .withBackup(sources.audits().backupStatus(database.name()))));
             }
         }
         return all;
@@ -187,7 +188,8 @@ final class HealthWatch implements AutoCloseable {
         for (Finding finding : judgement.findings()) {
             findings.add(finding.since(sinceMs.computeIfAbsent(new Subject(database, finding.subject()), subject -> dateMs.getAsLong())));
         }
-        return new HealthJudgement(judgement.isServing(), judgement.isFit(), judgement.backups(), findings, judgement.resilience(), judgement.archive());
+        return new HealthJudgement(judgement.isServing(), judgement.isFit(), judgement.backups(), findings, judgement.resilience(), judgement.archive(),
+                judgement.backup());
     }
 
     @Override

@@ -122,7 +122,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.id = UuidAtom.of(uuids.nextHigh(), uuids.nextLow());
         this.loops = new IoLoops(options.ioLoops(), WireLimits.defaults(), options.tape());
         this.threads = new WorkerThreads(loops, options.tape());
-        this.audits = new Audits(options.archive(), threads);
+        this.audits = new Audits(options.archive(), options.failover().serverName(), threads);
         this.memoryTrim = new MemoryTrim(threads.timer(), databases::commitCount, System::gc);
         this.serverDatabase = new ServerDatabase(databases, options.tape(), threads, this::nowMs);
         databases.add(serverDatabase.served());

@@ -33,6 +33,7 @@ public final class AuditCommands {
             String lag = archiver.catchUpAndFlush(options::hasClientLeft);
             return CommandReply.lines(Stream.of(archiver.directory().toString(), lag).filter(Objects::nonNull).toList());
         }));
+        BackupCommands.register(commands, audits);
         commands.add(new Command("understudy/verify", "[--json] [DB]", 0, 2, (options, arguments) -> verify(audits.get(), arguments)));
         commands.add(new Command("understudy/progress", "", 0, 0,
                 (options, arguments) -> CommandReply.lines(LongWork.all().stream().map(LongWork.Progress::toString).toList())));

@@ -72,6 +72,7 @@ final class PairingReport {
                     .append('\n');
             findings(out, judgement(status));
             out.append(archive(judgement(status).archive()));
+            Optional.ofNullable(judgement(status).backup()).ifPresent(backup -> out.append(backup.line()));
             if (status.isStandalone()) {
                 continue;
             }
@@ -214,6 +215,7 @@ final class PairingReport {
         judgement(status).resilience().write(out.name("standalone").value(status.isStandalone()));
         Optional.ofNullable(judgement(status).archive()).ifPresent(window -> out.name("archive").beginObject().name("from_ms").value(window.fromMs())
                 .name("to_ms").value(window.lastMs()).name("gaps").value(window.gaps()).name("size_bytes").value(window.sizeBytes()).endObject());
+        Optional.ofNullable(judgement(status).backup()).ifPresent(backup -> backup.write(out));
         out.endObject();
     }
 }

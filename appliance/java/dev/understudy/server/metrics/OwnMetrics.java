@@ -95,6 +95,14 @@ final class OwnMetrics {
             to.add("understudy_finding_severity", finding.health().ordinal(), DATABASE, database, "subject", subject[0], "name",
                     subject.length > 1 ? subject[1] : "");
         }
+        if (judgement.archive() != null) {
+            to.add("understudy_archive_bytes", judgement.archive().sizeBytes(), DATABASE, database);
+            to.add("understudy_archive_start_seconds", judgement.archive().fromMs() / 1e3, DATABASE, database);
+        }
+        if (judgement.backup() != null) {
+            to.add("understudy_archive_backup_age_seconds", judgement.backup().ageMs() / 1e3, DATABASE, database);
+            to.add("understudy_archive_backup_max_age_seconds", judgement.backup().maxAgeMs() / 1e3, DATABASE, database);
+        }
         if (judgement.backups() != HealthJudgement.UNKNOWN) {
             to.add("understudy_backups_in_sync", judgement.backups(), DATABASE, database);
         }

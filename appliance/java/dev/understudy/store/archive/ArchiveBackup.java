@@ -10,13 +10,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Brings a copy of an archive up to date while a server may write to the original. It never replaces a file by a damaged or a foreign one. */
 public final class ArchiveBackup {
@@ -25,43 +22,64 @@ public final class ArchiveBackup {
     /** The original may have lost its older files by accident, so a copy is kept at least this long. */
     private static final Duration KEPT_MIN = Duration.ofDays(7);
 
-    private final ArchiveFiles target;
+    private final BackupTarget target;
     private final List<String> faults = new ArrayList<>();
-    private Path setAside;
-    private long copiedBytes;
+    private BackupPlace setAside;
 
     /**
      * @param faults the damage that the backup has met
      * @param setAside where the earlier copy is now, if the original no longer reaches back to it; or null
+     * @param original the archive as it was copied
      */
-    public record Result(long copiedBytes, List<String> faults, Path setAside) {}
+    public record Result(long copiedBytes, List<String> faults, BackupPlace setAside, Archive original) {}
 
-    private ArchiveBackup(Path directory) {
-        target = new ArchiveFiles(directory);
+    private ArchiveBackup(BackupTarget target) {
+        this.target = target;
     }
 
     /** @param prunes whether to remove old files that the original no longer has */
     public static Result run(Path from, Path to, boolean prunes) {
         Archive source = Archive.open(from);
-        ArchiveBackup backup = new ArchiveBackup(to);
         try {
             Files.createDirectories(to, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             if (Files.isSameFile(from, to)) {
                 throw new IOException("it is the archive itself; choose another directory");
             }
-            try (FileChannel _ = backup.target.lock()) {
-                backup.target.deleteUnfinished();
-                for (int attempt = 1; !backup.copy(source) && attempt < ATTEMPTS_LIMIT; attempt++) {
-                    source = Archive.open(from);
-                }
-                if (prunes && backup.faults.isEmpty()) {
-                    backup.prune(source.segments().getFirst().number());
-                }
+            ArchiveFiles files = new ArchiveFiles(to);
+            try (FileChannel _ = files.lock()) {
+                return new ArchiveBackup(new DirectoryTarget(files)).run(source, prunes);
             }
         } catch (IOException e) {
             throw new ArchiveException("cannot back up to " + to + ": " + IoErrors.reason(e), e);
         }
-        return new Result(backup.copiedBytes, backup.faults, backup.setAside);
+    }
+
+    /** The same, to a remote. */
+    public static Result run(Path from, Rclone rclone, BackupPlace to, boolean prunes) {
+        try {
+            return new ArchiveBackup(new RemoteTarget(rclone, to)).run(Archive.open(from), prunes);
+        } catch (IOException e) {
+            throw new ArchiveException("cannot back up to " + to + ": " + IoErrors.reason(e), e);
+        }
+    }
+
+    private Result run(Archive opened, boolean prunes) throws IOException {
+        Archive source = opened;
+        for (int attempt = 1; !copy(source) && attempt < ATTEMPTS_LIMIT; attempt++) {
+            source = Archive.open(source.files().directory());
+        }
+        if (prunes && faults.isEmpty()) {
+            Instant limit = Instant.now().minus(KEPT_MIN);
+            long firstKept = target.snapshots().headMap(source.segments().getFirst().number(), true).entrySet().stream()
+                    .filter(snapshot -> snapshot.getValue().isBefore(limit)).mapToLong(Map.Entry::getKey).max().orElse(0);
+            faults.addAll(target.prune(firstKept, source));
+        }
+        return new Result(target.copiedBytes(), faults, setAside, source);
+    }
+
+    /** The index of the first segment that the latest state depends on. */
+    static int lastBase(Archive archive) {
+        return archive.bases(archive.intactEnd().segment()).stream().findFirst().orElse(0);
     }
 
     /** Returns whether the copy is complete. */
@@ -69,10 +87,11 @@ public final class ArchiveBackup {
         faults.clear();
         // First, because the archive may release it to read other segments.
         OpenSegment.Stored open = source.openFile();
-        if (!target.list().get(ArchiveFiles.Kind.CLOSED).isEmpty() || !target.list().get(ArchiveFiles.Kind.OPEN).isEmpty()) {
-            requireContinuation(source, Archive.open(target.directory()));
+        Archive earlier = target.begin();
+        if (earlier != null) {
+            requireContinuation(source, earlier);
         }
-        int lastBase = source.bases(source.intactEnd().segment()).stream().findFirst().orElse(0);
+        int lastBase = lastBase(source);
         for (int index = 0; index < source.segments().size(); index++) {
             for (ArchiveFiles.Kind kind : List.of(ArchiveFiles.Kind.SNAPSHOT, ArchiveFiles.Kind.CLOSED)) {
                 try {
@@ -84,20 +103,11 @@ public final class ArchiveBackup {
                 }
             }
         }
-        if (open != null) {
-            target.create(open.segment().number(), ArchiveFiles.Kind.OPEN, out -> out.write(open.file(), 0, open.lengthBytes()));
-            copiedBytes += open.lengthBytes();
-        }
-        for (long number : target.list().get(ArchiveFiles.Kind.OPEN)) {
-            if (Files.exists(target.path(number, ArchiveFiles.Kind.CLOSED))) {
-                Files.delete(target.path(number, ArchiveFiles.Kind.OPEN));
-            }
-        }
+        target.commit(open);
         return faults.isEmpty();
     }
 
-    /** @param isCompared whether an existing copy is compared byte by byte, because the latest state depends on it */
-    private void copy(Archive source, int index, ArchiveFiles.Kind kind, boolean isCompared) throws IOException {
+    private void copy(Archive source, int index, ArchiveFiles.Kind kind, boolean isVital) throws IOException {
         Segment segment = source.segments().get(index);
         Path file = source.files().path(segment.number(), kind);
         if (kind == ArchiveFiles.Kind.CLOSED) {
@@ -106,15 +116,14 @@ public final class ArchiveBackup {
             source.check(index).ifPresent(faults::add);
         }
         boolean exists = kind == ArchiveFiles.Kind.CLOSED ? !segment.isOpen() : source.snapshot(index) != null;
-        Path copy = target.path(segment.number(), kind);
-        if (!exists || Files.exists(copy) && Files.size(copy) == Files.size(file) && (!isCompared || Files.mismatch(file, copy) < 0)) {
+        if (!exists || target.has(file, isVital)) {
             return;
         } else if (kind == ArchiveFiles.Kind.CLOSED) {
             source.text(index);
         } else {
             source.readSnapshot(index, new SnapshotFile.Visitor() { });
         }
-        target.create(segment.number(), kind, out -> copiedBytes += Files.copy(file, out));
+        target.add(file);
     }
 
     private void requireContinuation(Archive source, Archive copy) throws IOException {
@@ -130,12 +139,9 @@ public final class ArchiveBackup {
                     && (same != last || !isReadable(source, index) || !isReadable(copy, lastIndex) || source.text(index).startsWith(copy.text(lastIndex)));
         }
         if (!isOwn) {
-            throw new IOException("it holds another archive, or transactions that this one lacks; keep it, and back up to a new directory");
+            throw new IOException("it holds another archive, or transactions that this one lacks; move it away, or back up to a new directory");
         } else if (last.number() < source.segments().getFirst().number()) {
-            setAside = Files.createDirectories(target.directory().resolve("until-" + last.number()));
-            for (Path file : filesBefore(Long.MAX_VALUE)) {
-                Files.move(file, setAside.resolve(file.getFileName()));
-            }
+            setAside = target.setAside("until-" + last.number());
         }
     }
 
@@ -151,27 +157,5 @@ public final class ArchiveBackup {
         } catch (ArchiveException damaged) {
             return false;
         }
-    }
-
-    private void prune(long firstOriginal) throws IOException {
-        long firstKept = 0;
-        for (long number : target.list().get(ArchiveFiles.Kind.SNAPSHOT).headSet(firstOriginal, true)) {
-            if (Files.getLastModifiedTime(target.path(number, ArchiveFiles.Kind.SNAPSHOT)).toInstant().isBefore(Instant.now().minus(KEPT_MIN))) {
-                firstKept = number;
-            }
-        }
-        List<Path> old = filesBefore(firstKept);
-        Collection<String> damage = old.isEmpty() ? List.of() : Archive.open(target.directory()).check().tailMap(firstKept).values();
-        faults.addAll(damage);
-        for (Path file : damage.isEmpty() ? old : List.<Path>of()) {
-            Files.delete(file);
-        }
-    }
-
-    /** Snapshots come first, as in {@link Retention}. */
-    private List<Path> filesBefore(long number) throws IOException {
-        Map<ArchiveFiles.Kind, NavigableSet<Long>> numbers = target.list();
-        return Stream.of(ArchiveFiles.Kind.SNAPSHOT, ArchiveFiles.Kind.CLOSED, ArchiveFiles.Kind.OPEN)
-                .flatMap(kind -> numbers.get(kind).headSet(number).stream().map(each -> target.path(each, kind))).toList();
     }
 }

@@ -27,7 +27,7 @@ final class ArchiveFiles {
     private static final Pattern NAME = Pattern.compile("(\\d{10,18})(\\..+)");
     /** Deflate's higher levels take twice the time for a few percent. */
     private static final int COMPRESSION_LEVEL = 3;
-    private static final String UNFINISHED = ".tmp";
+    static final String UNFINISHED = ".tmp";
     static final int BUFFER_BYTES = 64 << 10;
 
     private final Path directory;
@@ -35,7 +35,7 @@ final class ArchiveFiles {
     enum Kind {
         CLOSED(".segment"), OPEN(".open"), SNAPSHOT(".snapshot.gz");
 
-        private final String ending;
+        final String ending;
 
         Kind(String ending) {
             this.ending = ending;
@@ -69,9 +69,12 @@ final class ArchiveFiles {
         return numbers;
     }
 
-    /** Creates a file durably: it is there whole, or not at all. Only those who may read the directory may read it. */
     void create(long number, Kind kind, Contents contents) throws IOException {
-        Path file = path(number, kind);
+        create(path(number, kind), contents);
+    }
+
+    /** Creates a file durably: it is there whole, or not at all. Only those who may read the directory may read it. */
+    void create(Path file, Contents contents) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + UNFINISHED);
         boolean isShared = Files.getPosixFilePermissions(directory).contains(PosixFilePermission.GROUP_READ);
         try (FileChannel channel = FileChannel.open(unfinished, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),

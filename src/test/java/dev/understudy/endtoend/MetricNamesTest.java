@@ -41,11 +41,13 @@ class MetricNamesTest {
         List<String> options = new ArrayList<>(Certificates.make(directory).options("server"));
         // There is something to tell of a remote that cannot listen, too.
         options.addAll(List.of("--http=0", "--http-token=" + token, "--remote=punix:" + directory.resolve("none/sock")));
+        options.addAll(List.of("--archive", "--backup-to=offsite:"));
         try (ServerProcess active = server("a", List.of()).options(options).start();
                 ServerProcess backup = server("b", List.of("--sync-from=unix:" + active.socket())).start()) {
             fill(active);
             Waiting.until(LIMIT, () -> scrape(active, "Bearer " + TOKEN).contains("understudy_backups_in_sync{database=\"OVN_Southbound\"} 1"),
                     () -> "the backup is not in sync: " + backup.logText());
+            Waiting.until("there is an archive", () -> scrape(active, "Bearer " + TOKEN).contains("understudy_archive_bytes"));
             String told = scrape(active, "Bearer " + TOKEN);
             String documented = Files.readString(DOCUMENTATION).replaceAll(".* \\| on a witness: .*", "");
             assertEquals(String.join("\n", names(ROW, documented)), String.join("\n", names(TYPE, told)));

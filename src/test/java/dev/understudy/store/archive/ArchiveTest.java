@@ -243,7 +243,7 @@ class ArchiveTest {
         assertEquals(List.of(), ArchiveBackup.run(directory, pruned, true).faults());
         assertEquals(Map.of(), Archive.open(pruned).check());
         assertEquals(Archive.open(directory).segments(), Archive.open(pruned).segments());
-        Path earlier = ArchiveBackup.run(directory, late, true).setAside();
+        Path earlier = Path.of(ArchiveBackup.run(directory, late, true).setAside().text());
         assertEquals(states.get(first), state(restore(Archive.open(earlier), ids.get(first))));
         assertTrue(assertThrows(ArchiveException.class, () -> ArchiveBackup.run(earlier, copy, true)).getMessage().contains("that this one lacks"));
     }

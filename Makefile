@@ -33,6 +33,7 @@ Test:
   test-all *        run test, lint and test-long, as CI does
   release-check *   run every suite that CI does not (SUITES=, MINUTES=20, SEED=)
   test-packages *   test the release, the container image and the manual on temporary machines
+  test-s3 *         back up to an S3 server on loopback (RCLONE= names rclone 1.65 or later, for that server)
   test-newest       compare with Debian's newest Open vSwitch and OVN
   test-pacemaker *  test on real Pacemaker clusters
   test-pacemaker3 * do the same with Pacemaker 3
@@ -115,6 +116,10 @@ test-packages: tools
 	@src/test/bin/install-packages packages
 	$(MAKE) release target/release-$(LAST_RELEASE)/understudy.deb
 	$(MVN) -B test -DforkCount=1 -Dtest='*IT'
+
+test-s3: build
+	@src/test/bin/install-packages
+	$(MVN) -B test -Dunderstudy.rclone=$(or $(RCLONE),rclone) -Dtest='ScheduledBackupTest#aServerIsRebuiltFromS3'
 
 CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
 
@@ -280,4 +285,4 @@ simulate-cluster: build
 simulate-reverts: build
 	@exec src/test/bin/simulate-reverts
 
-.PHONY: help run test test-long lint test-all soak fuzz overload test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-width bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools
+.PHONY: help run test test-long lint test-all soak fuzz overload test-s3 test-newest test-pacemaker test-pacemaker3 test-packages packages release class-lists bench bench-width bench-fleet bench-manual bench-night bench-failover bench-cluster bench-distance bench-pacemaker lab demo-failover chaos chaos-cluster drill nemesis test-upgrade nemesis-reverts release-check build simulate simulate-cluster simulate-reverts man clean tools

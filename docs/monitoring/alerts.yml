@@ -26,6 +26,19 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Losing {{ $labels.instance }} now would lose or stop writes to {{ $labels.database }}: no backup is in sync; run understudy status"
+      # A server that is not meant to fail over, such as a single one, has never been ready.
+      - alert: UnderstudyFailoverNotReady
+        expr: understudy_failover_ready == 0 and max_over_time(understudy_failover_ready[7d]) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} may not survive the loss of a server: run understudy check on {{ $labels.instance }}"
+      - alert: UnderstudyArchiveBackupOverdue
+        expr: understudy_archive_backup_age_seconds > understudy_archive_backup_max_age_seconds
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has made no good backup of {{ $labels.database }} for {{ $value | humanizeDuration }}: run understudy status"
       - alert: UnderstudyFailed
         expr: understudy_finding_severity == 2
         for: 1m

@@ -1,4 +1,4 @@
-"""Runs the container image as the manifests of appliance/container say, and does to the pods what Kubernetes does.
+"""Runs the container image as the manifest of appliance/container says, and does to the pods what Kubernetes does.
 
 usage: unshare --net --pid --fork --kill-child --mount-proc python3 pods.py DIRECTORY
 
@@ -22,10 +22,13 @@ LIMIT_SECONDS = 120
 WORK = Path(sys.argv[1])
 ROOT = WORK / "root"
 IMAGE = json.loads((WORK / "image.json").read_text())["OCIv1"]["config"]
-MANIFESTS = {document["kind"]: document for file in Path("appliance/container").glob("*.yaml") for document in yaml.safe_load_all(file.read_text())}
+MANIFESTS = {document["kind"]: document for document in yaml.safe_load_all(Path("appliance/container/statefulset.yaml").read_text())}
+NAME = MANIFESTS["StatefulSet"]["metadata"]["name"]
+SERVICE = MANIFESTS["Service"]["metadata"]["name"]
 POD = MANIFESTS["StatefulSet"]["spec"]["template"]["spec"]
 USER = "{runAsUser}:{runAsGroup}".format(**POD["securityContext"])
 ADDRESSES = (f"192.0.2.{number}" for number in itertools.count(10))
+KEYS = WORK / "keys"
 hosts = {}
 
 
@@ -72,26 +75,27 @@ class Pod:
     """Each start has another address."""
 
     def __init__(self, number):
-        self.name = f"ovnkube-db-{number}"
+        self.name = f"{NAME}-{number}"
         self.network = subprocess.Popen(["unshare", "--net", "sh", "-c", "echo; exec sleep infinity"], stdout=subprocess.PIPE)
         self.network.stdout.readline()
         hosts[self.name] = next(ADDRESSES)
         pid = self.network.pid
         shell(f"ip link add p{pid} up master switch type veth peer name eth0 netns {pid}; nsenter --net --target {pid} sh -euc "
               f"'ip address add {hosts[self.name]}/24 dev eth0; ip link set eth0 up; ip link set lo up'")
-        (ROOT / "etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(
-            f"{address} {name}.ovnkube-db {name}.ovnkube-db.ovn-kubernetes.svc.cluster.local\n" for name, address in hosts.items()))
+        (ROOT / "etc/hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{address} {name}.{SERVICE}\n" for name, address in hosts.items()))
         self.containers = [self.start(container) for container in POD["containers"]]
         self.north = self.containers[0]
 
     def start(self, container):
         mounts = {mount["mountPath"]: WORK / self.name / mount["name"] for mount in container["volumeMounts"]}
-        for volume in mounts.values():
+        for target, volume in mounts.items():
+            (ROOT / target[1:]).mkdir(parents=True, exist_ok=True)
             volume.mkdir(parents=True, exist_ok=True)
             shell(f"chown {USER} {volume}")
-        (WORK / self.name / "secret/secret").write_text("known to the members alone")
+        for key, file in {"tls.key": "ovsdb-privkey.pem", "tls.crt": "ovsdb-cert.pem", "ca.crt": "cacert.pem"}.items():
+            shell(f"install -m 440 -g {POD['securityContext']['fsGroup']} {KEYS / file} {mounts['/etc/understudy/tls'] / key}")
         variables = [variable["name"] + "=" + variable.get("value", self.name).replace("$(POD_NAME)", self.name) for variable in container["env"]]
-        return Container(f"{self.name}-{container['name']}", self.network.pid, USER, container["command"], variables, mounts)
+        return Container(f"{self.name}-{container['name']}", self.network.pid, USER, container["command"] + container["args"], variables, mounts)
 
     def await_ready(self):
         for container, manifest in zip(self.containers, POD["containers"]):
@@ -113,8 +117,14 @@ class Pod:
         self.network.kill()
 
 
-def nbctl(host, *words):
-    return subprocess.run(["ovn-nbctl", "--timeout=20", f"--db=tcp:{host}:6641", *words], capture_output=True, text=True)
+def nbctl(*words):
+    return subprocess.run(["ovn-nbctl", "--timeout=20", "--db=tcp:127.0.0.1:6641", *words], capture_output=True, text=True)
+
+
+def client(certificate, database, pods, *words):
+    remotes = ",".join(f"ssl:{hosts[pod.name]}:{dict(nb=6641, sb=6642)[database]}" for pod in pods)
+    return subprocess.run([f"ovn-{database}ctl", "--timeout=20", f"--db={remotes}", "-p", f"{certificate}-privkey.pem", "-c", f"{certificate}-cert.pem",
+                           "-C", "cacert.pem", *words], cwd=KEYS, capture_output=True, text=True)
 
 
 def alone():
@@ -124,41 +134,35 @@ def alone():
         shell(f"cp -a {ROOT}{volume} {copy}")
     for switch in ("first", "second"):
         container = Container("alone", os.getpid(), IMAGE["User"], IMAGE["Cmd"], [], mounts)
-        until("it takes a write", lambda: nbctl("127.0.0.1", "ls-add", switch).returncode == 0)
-        assert "(first)" in nbctl("127.0.0.1", "ls-list").stdout
+        until("it takes a write", lambda: nbctl("ls-add", switch).returncode == 0)
+        assert "(first)" in nbctl("ls-list").stdout
         container.stop()
 
 
-def scripts(container):
-    """What the start-up script and the probes of ovn-kubernetes ask."""
-    database = "/var/lib/understudy/OVN_Northbound.db"
-    assert container.run("ovsdb-tool", "db-is-standalone", database).returncode == 2
-    for command in (["ovsdb-tool", "db-is-clustered", database], ["ovsdb-tool", "db-sid", database], ["ovsdb-tool", "check-cluster", database],
-                    ["ovsdb-client", "-t", "120", "wait", "unix:/run/understudy/db.sock", "OVN_Northbound", "connected"],
-                    ["ovs-appctl", "-t", "ovsdb-server", "cluster/status", "OVN_Northbound"],
-                    ["ovs-appctl", "-t", "ovsdb-server", "ovsdb-server/memory-trim-on-compaction", "on"],
-                    ["ovs-appctl", "-t", "ovsdb-server", "cluster/change-election-timer", "OVN_Northbound", "2000"], ["understudy", "status"]):
-        outcome = container.run(*command)
-        assert outcome.returncode == 0, outcome
+def rights(pods):
+    """A hypervisor's certificate has its role in the southbound database, and nothing else. A client without TLS has nothing."""
+    until("the hypervisors get a role", lambda: client("control", "sb", pods, "set-connection", "role=ovn-controller", "pssl:6642").returncode == 0)
+    until("a hypervisor reads", lambda: client("hv1", "sb", pods, "list", "SB_Global").returncode == 0)
+    until("its role limits it", lambda: "RBAC" in client("hv1", "sb", pods, "set", "SB_Global", ".", "external_ids:a=b").stderr)
+    assert client("hv1", "nb", pods[:1], "--no-leader-only", "ls-list").returncode != 0
+    assert subprocess.run(["ovsdb-client", "--timeout=20", "list-dbs", f"tcp:{hosts[pods[0].name]}:6641"], capture_output=True).returncode != 0
 
 
 def cluster():
+    shell(f"mkdir {KEYS}; cd {KEYS}; pki='ovs-pki --dir={KEYS}/pki --log={KEYS}/log'; $pki init; "
+          "for name in ovsdb control hv1; do $pki -u req+sign $name controller; done; cp pki/controllerca/cacert.pem .")
     pods = [Pod(number) for number in range(3)]
     for pod in pods:
         pod.await_ready()
+    until("the cluster takes a write", lambda: client("control", "nb", pods, "--may-exist", "ls-add", "before").returncode == 0)
+    rights(pods)
     leader = next(pod for pod in pods if pod.leads())
-    scripts(leader.north)
-
-    # Names are in a file here, which HAProxy reads at its start.
-    (WORK / "haproxy.cfg").write_text(MANIFESTS["ConfigMap"]["data"]["haproxy.cfg"].replace("resolvers cluster init-addr", "init-addr"))
-    subprocess.Popen(["haproxy", "-q", "-f", WORK / "haproxy.cfg"], env={**os.environ, "POD_IP": "127.0.0.1"})
-    until("the leader's service takes a write", lambda: nbctl("127.0.0.1", "--may-exist", "ls-add", "before").returncode == 0)
+    until("the archive shows the write", lambda: "before" in leader.north.run("understudy", "log").stdout)
     leader.drain()
     leader.delete()
     others = [pod for pod in pods if pod is not leader]
     assert any("leadership_transfer" in pod.north.run("ovs-appctl", "-t", "ovsdb-server", "cluster/status", "OVN_Northbound").stdout for pod in others)
-    until("that service leads to the next leader alone",
-          lambda: all(nbctl("127.0.0.1", "--may-exist", "ls-add", "after").returncode == 0 for _ in pods))
+    until("the next leader takes a write", lambda: client("control", "nb", others, "--may-exist", "ls-add", "after").returncode == 0)
     for pod in others:
         pod.delete()
 
@@ -168,7 +172,7 @@ def cluster():
     until("the first pod, with an empty volume, waits for the others", lambda: "waiting for" in first.north.log.read_text())
     for pod in [Pod(1), Pod(2), first]:
         pod.await_ready()
-        switches = nbctl(hosts[pod.name], "--no-leader-only", "ls-list").stdout
+        switches = client("control", "nb", [pod], "--no-leader-only", "ls-list").stdout
         assert "(before)" in switches and "(after)" in switches, switches
 
 

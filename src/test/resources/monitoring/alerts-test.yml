@@ -63,3 +63,22 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: understudy, instance: b, database: D}
             exp_annotations: {summary: "b has discarded writes to D: review them with understudy replay, then remove the file"}
+  - interval: 1m
+    input_series:
+      - {series: 'understudy_failover_ready{job="understudy",instance="a",database="D"}', values: '1x4 0x20'}
+      - {series: 'understudy_failover_ready{job="understudy",instance="restarted",database="D"}', values: '1x10 0x3 1x10'}
+      - {series: 'understudy_failover_ready{job="understudy",instance="single",database="D"}', values: '0x24'}
+      - {series: 'understudy_archive_backup_age_seconds{job="understudy",instance="a",database="D"}', values: '3000+60x24'}
+      - {series: 'understudy_archive_backup_max_age_seconds{job="understudy",instance="a",database="D"}', values: '3600x24'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: UnderstudyFailoverNotReady
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a, database: D}
+            exp_annotations: {summary: "D may not survive the loss of a server: run understudy check on a"}
+      - {eval_time: 10m, alertname: UnderstudyArchiveBackupOverdue}
+      - eval_time: 20m
+        alertname: UnderstudyArchiveBackupOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, job: understudy, instance: a, database: D}
+            exp_annotations: {summary: "a has made no good backup of D for 1h 10m 0s: run understudy status"}

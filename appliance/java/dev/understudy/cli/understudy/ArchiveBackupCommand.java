@@ -36,7 +36,8 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
     /** @param destination null if the server has no {@code --backup-to} */
     private record Plan(BackupPlace destination, List<Job> jobs) {}
 
-    private record Job(String database, Path archive) {}
+    /** @param isWatched false if the server is of release 1.0.0, which may still run after an upgrade of the package */
+    private record Job(String database, Path archive, boolean isWatched) {}
 
     /** Copies to the server's destination, or to the timer's directory. */
     int toDefault(List<String> commandLine) {
@@ -82,10 +83,18 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
     }
 
     private Plan plan() {
-        List<String> lines = server.apply("backup-plan", Stream.ofNullable(database).toList()).lines().toList();
+        List<String> lines;
+        try {
+            lines = server.apply("backup-plan", Stream.ofNullable(database).toList()).lines().toList();
+        } catch (ArchiveException e) {
+            if (!e.getMessage().contains("is not a valid command")) {
+                throw e;
+            }
+            return new Plan(null, List.of(new Job(database, Path.of(flush(database).getFirst()), false)));
+        }
         String name = lines.get(1).isEmpty() ? ThisHost.name() : lines.get(1);
         return new Plan(lines.getFirst().isEmpty() ? null : new BackupPlace(lines.getFirst()).resolve(name),
-                lines.stream().skip(2).map(line -> line.split(" ", 2)).map(words -> new Job(words[0], Path.of(words[1]))).toList());
+                lines.stream().skip(2).map(line -> line.split(" ", 2)).map(words -> new Job(words[0], Path.of(words[1]), true)).toList());
     }
 
     private Job only(Plan plan) {
@@ -126,7 +135,9 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
     }
 
     private void report(Job job, String... result) {
-        server.apply("backup-result", Stream.concat(Stream.of(job.database), Stream.of(result)).toList());
+        if (job.isWatched) {
+            server.apply("backup-result", Stream.concat(Stream.of(job.database), Stream.of(result)).toList());
+        }
     }
 
     /** Null if the place is reached over the network. */

@@ -22,7 +22,7 @@ final class BackupCommands {
         commands.add(new Command("understudy/backup-result", USAGE, 2, 5, (options, arguments) -> {
             try {
                 note(audits.get().backupWatch(arguments.getFirst()), arguments.get(1), arguments.subList(2, arguments.size()));
-                return CommandReply.text("");
+                return CommandReply.empty();
             } catch (IOException e) {
                 throw new CommandException("cannot store the result of the backup in the archive's directory: " + IoErrors.reason(e));
             }

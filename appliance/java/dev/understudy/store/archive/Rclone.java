@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Runs rclone 1.60 or later. Each method waits for it, and reports a failure in rclone's words. Used by one thread. */
-public final class Rclone {
+public class Rclone {
     private static final int DIRECTORY_NOT_FOUND = 3;
     /** Remotes that wrap each other may form a loop. */
     private static final int WRAPPERS_LIMIT = 10;

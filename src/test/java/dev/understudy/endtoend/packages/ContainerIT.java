@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image that the Containerfile makes of the package runs alone, and as the manifests for Kubernetes have it. */
+/** The image that the Containerfile makes of the package runs alone, and as the manifest for Kubernetes has it. */
 class ContainerIT {
     private static final Duration LIMIT = Duration.ofMinutes(15);
 

@@ -50,11 +50,6 @@ class ContainerScriptTest {
                     OVS_DBDIR=$PWD/$n OVS_RUNDIR=$PWD/$n UNDERSTUDY_HOST=$host nsenter --net=/run/netns/pod$n container.sh serve $schema > $n.log 2>&1 &
                 done
                 for n in 1 2; do await nsenter --net=/run/netns/pod$n container.sh probe readyz; done
-
-                sed -n '/haproxy.cfg: |/,/^---/s/^    //p' /run/checkout/appliance/container/ovnkube-db-leader.yaml |
-                    sed '/db-0/d; s/ovnkube-\\(db-.\\)[^:]*/\\1/; /^resolvers/,+1d; s/resolvers cluster//' > haproxy.cfg
-                POD_IP=2001:db8::ff haproxy -f haproxy.cfg > haproxy.log 2>&1 &
-                await /usr/bin/ovsdb-client list-dbs 'tcp:[2001:db8::ff]:6641'
                 /usr/bin/ovsdb-client list-dbs 'tcp:[2001:db8::2]:6641'
                 """.replace("MEMBER_HOSTS", members)));
     }

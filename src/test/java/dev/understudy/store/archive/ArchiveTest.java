@@ -41,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ class ArchiveTest {
     private static final int TRANSACTIONS = 300;
     private static final long STEP_MS = TimeUnit.MINUTES.toMillis(10);
     private static final ArchiveLimits AMPLE = new ArchiveLimits(TimeUnit.DAYS.toMillis(3), 1L << 30);
+    private static final BackupPlace REMOTE = new BackupPlace("r:");
 
     @TempDir
     Path directory;
@@ -246,6 +248,81 @@ class ArchiveTest {
         Path earlier = Path.of(ArchiveBackup.run(directory, late, true).setAside().text());
         assertEquals(states.get(first), state(restore(Archive.open(earlier), ids.get(first))));
         assertTrue(assertThrows(ArchiveException.class, () -> ArchiveBackup.run(earlier, copy, true)).getMessage().contains("that this one lacks"));
+    }
+
+    /** The remote {@code r:} is a directory, so that a test can look into it. */
+    private static Path configure(Path scratch, Path storage) throws IOException {
+        return Files.writeString(scratch.resolve("rclone.conf"), "[r]\ntype = alias\nremote = " + storage + "\n");
+    }
+
+    private void assertRestores(Path backup, int transaction) {
+        assertEquals(Map.of(), Archive.open(backup).check());
+        assertEquals(states.get(transaction), state(restore(Archive.open(backup), ids.get(transaction))));
+    }
+
+    private void appendMore(ArchiveWriter writer, int count) throws IOException {
+        for (int wanted = ids.size() + count; ids.size() < wanted;) {
+            append(writer);
+        }
+    }
+
+    /** One more transaction makes the backup overwrite the open segment, and eight make it add segments. */
+    @ParameterizedTest
+    @CsvSource({"1,0", "1,1", "8,0", "8,1", "8,2"})
+    void anInterruptedUploadLeavesTheEarlierBackup(int added, int completedUploads, @TempDir Path storage, @TempDir Path scratch) throws IOException {
+        Path configuration = configure(scratch, storage);
+        Rclone rclone = new Rclone(configuration, scratch);
+        try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs, () -> added == 1 ? 0 : nowMs)) {
+            writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
+            appendMore(writer, 2);
+            ArchiveBackup.run(directory, storage, false);
+            appendMore(writer, added);
+        }
+        assertThrows(ArchiveException.class,
+                () -> ArchiveBackup.run(directory, new InterruptedRclone(configuration, scratch, storage, completedUploads), REMOTE, false));
+        assertRestores(RemoteTarget.download(rclone, REMOTE), 1);
+        assertEquals(List.of(), ArchiveBackup.run(directory, rclone, REMOTE, false).faults());
+        assertRestores(storage, ids.size() - 1);
+        assertEquals(Set.of(directory.toFile().list()), Set.of(storage.toFile().list()));
+    }
+
+    @Test
+    void aRemoteBackupLosesNothingUnasked(@TempDir Path storage, @TempDir Path scratch) throws IOException {
+        Path configuration = configure(scratch, storage);
+        Rclone rclone = new Rclone(configuration, scratch);
+        ArchiveLimits limits = new ArchiveLimits(TimeUnit.HOURS.toMillis(4), AMPLE.sizeBytes());
+        try (ArchiveWriter writer = new ArchiveWriter(directory, limits, () -> nowMs, () -> nowMs)) {
+            writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
+            appendMore(writer, 30);
+            assertThrows(ArchiveException.class, () -> ArchiveBackup.run(directory, new InterruptedRclone(configuration, scratch, storage, 1), REMOTE, true));
+            assertTrue(assertThrows(ArchiveException.class, () -> RemoteTarget.download(rclone, REMOTE)).getMessage().contains("has not finished"));
+            ArchiveBackup.run(directory, rclone, REMOTE, true);
+            List<Segment> first = Archive.open(storage).segments();
+            while (Archive.open(directory).segments().getFirst().equals(first.getFirst())) {
+                append(writer);
+            }
+            ArchiveBackup.run(directory, rclone, REMOTE, true);
+            assertEquals(first.getFirst(), Archive.open(storage).segments().getFirst());
+
+            for (File file : storage.toFile().listFiles()) {
+                Files.setLastModifiedTime(file.toPath(), FileTime.fromMillis(0));
+            }
+            Path vital = storage.resolve(files(".snapshot.gz").getLast().getFileName());
+            flip(vital);
+            assertEquals(1, ArchiveBackup.run(directory, rclone, REMOTE, true).faults().size());
+            assertEquals(first.getFirst(), Archive.open(storage).segments().getFirst());
+            Files.delete(vital);
+            assertEquals(Files.size(directory.resolve(vital.getFileName())), ArchiveBackup.run(directory, rclone, REMOTE, true).copiedBytes());
+            assertEquals(Archive.open(directory).segments(), Archive.open(storage).segments());
+
+            int last = ids.size() - 1;
+            appendMore(writer, 60);
+            BackupPlace aside = ArchiveBackup.run(directory, rclone, REMOTE, true).setAside();
+            Path earlier = RemoteTarget.download(rclone, aside);
+            assertRestores(earlier, last);
+            assertTrue(assertThrows(ArchiveException.class, () -> ArchiveBackup.run(earlier, rclone, REMOTE, true)).getMessage().contains("this one lacks"));
+            assertRestores(storage, ids.size() - 1);
+        }
     }
 
     private static void flip(Path file) throws IOException {

@@ -8,6 +8,7 @@ import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.serve.timeline.TimeText;
 import dev.understudy.serve.timeline.Timeline;
+import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveBackup;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.BackupPlace;
@@ -118,6 +119,10 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
         long startMs = System.currentTimeMillis();
         try {
             boolean lags = flush(job.database).size() > 1;
+            if (lags && !isReadable(job.archive)) {
+                // A new server that still waits for its data has nothing to copy.
+                return ServerCommands.DEGRADED;
+            }
             String mount = checkMount(job, place, needsOtherDisk);
             List<String> faults = transfer(job.archive, place);
             if (!faults.isEmpty()) {
@@ -131,6 +136,15 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
             warnings.accept(e.getMessage());
             report(job, "failed", e.getMessage());
             return ServerCommands.REFUSED;
+        }
+    }
+
+    private static boolean isReadable(Path archive) {
+        try {
+            Archive.open(archive);
+            return true;
+        } catch (ArchiveException e) {
+            return false;
         }
     }
 

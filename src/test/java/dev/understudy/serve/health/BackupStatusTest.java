@@ -79,6 +79,12 @@ class BackupStatusTest {
     }
 
     @Test
+    void theStoredExampleOpens() throws IOException {
+        assertEquals(new BackupState("offsite:site1", 1_000, 2_000, "offsite:site1/nb1/D", "", "no room"),
+                BackupState.read(Path.of("src/test/resources/stored/archive-version-2")));
+    }
+
+    @Test
     void theStateIsStoredOnceTheArchiveExists() throws IOException {
         Path later = archive.resolve("later");
         BackupWatch watch = new BackupWatch(later, "a:", () -> nowMs, Runnable::run);

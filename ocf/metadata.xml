@@ -27,6 +27,16 @@ If it fails, a server that has every acknowledged write is promoted. Use it as a
 <shortdesc lang="en">remotes</shortdesc>
 <content type="string" default="ptcp:6641"/>
 </parameter>
+<parameter name="ssl_role">
+<longdesc lang="en">The RBAC role of the clients of the pssl: remotes, as --ssl-role of ovsdb-server(1).</longdesc>
+<shortdesc lang="en">role of TLS clients</shortdesc>
+<content type="string"/>
+</parameter>
+<parameter name="inactivity_probe">
+<longdesc lang="en">The milliseconds of silence after which the server probes a client of a ptcp: or pssl: remote. The default is 5000, and 0 disables probes.</longdesc>
+<shortdesc lang="en">inactivity probe in milliseconds</shortdesc>
+<content type="integer"/>
+</parameter>
 <parameter name="members">
 <longdesc lang="en">The nodes that the resource may run on, as NAME=ADDRESS, separated by spaces. By default all of corosync's nodes at their first address.
 Restart the servers after adding a node.</longdesc>

@@ -50,7 +50,7 @@ final class Parameters {
     /** The server's {@code --config-file}, with everything that can change while it runs. */
     String configuration() {
         JsonWriter json = new JsonWriter().beginObject().name("remotes").beginObject();
-        words("remotes").forEach(remote -> json.name(remote).nullValue());
+        words("remotes").forEach(remote -> writeRemote(json.name(remote), remote));
         json.endObject().name("databases").beginObject();
         words("databases").forEach(database -> json.name(database).beginObject().name("service-model").value("active-backup").name("backup").value(true)
                 .name("source").beginObject().name("group").nullValue().endObject().endObject());
@@ -65,6 +65,23 @@ final class Parameters {
         return json.endObject().endObject().endObject().toString();
     }
 
+    private void writeRemote(JsonWriter json, String remote) {
+        boolean hasRole = remote.startsWith("pssl:") && !get("ssl_role").isEmpty();
+        boolean hasProbe = remote.matches("p(tcp|ssl):.*") && !get("inactivity_probe").isEmpty();
+        if (!hasRole && !hasProbe) {
+            json.nullValue();
+            return;
+        }
+        json.beginObject();
+        if (hasRole) {
+            json.name("role").value(get("ssl_role"));
+        }
+        if (hasProbe) {
+            json.name("inactivity-probe").value(Long.parseLong(get("inactivity_probe")));
+        }
+        json.endObject();
+    }
+
     /** @throws OcfException for a parameter that is invalid on any node. Pacemaker then stops the resource everywhere, so this must not examine the node. */
     void validate() {
         CONFIGURED.unless(!words("databases").isEmpty(), "databases is not set: set it to the absolute paths of the database files");
@@ -74,6 +91,8 @@ final class Parameters {
             CONFIGURED.unless(database.startsWith("/"), "databases: " + database + " is not an absolute path");
         }
         validatePorts();
+        CONFIGURED.unless(get("inactivity_probe").matches("\\d{0,9}"), "inactivity_probe: " + get("inactivity_probe") + " is not a number of milliseconds");
+        CONFIGURED.unless(get("ssl_role").isEmpty() || get("remotes").contains("pssl:"), "ssl_role: add a pssl:PORT remote, to which the role applies");
         words("members").forEach(member -> CONFIGURED.unless(member.matches(".+=.+"), "members: " + member + " is not NAME=ADDRESS"));
         CONFIGURED.unless(get("address").isEmpty() || isAddressWithPrefix(get("address")),
                 "address: " + get("address") + " is not ADDRESS/PREFIX, such as 192.0.2.1/24");

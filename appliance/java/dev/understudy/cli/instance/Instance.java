@@ -8,6 +8,7 @@ import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.pair.vote.VoteDirectory;
 import dev.understudy.pair.vote.VoteSettings;
+import dev.understudy.server.assembly.StoredDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,9 +38,15 @@ public record Instance(String name, String kind, List<String> arguments, List<St
         return arguments.stream().filter(argument -> !argument.startsWith("-") && !argument.startsWith("relay:")).map(Path::of).toList();
     }
 
-    /** The databases that are not there. */
+    /** The databases that are not there. A recorder creates its own. */
     public List<Path> missing() {
-        return kind.equals(WITNESS) ? List.of() : databases().stream().filter(Files::notExists).toList();
+        return kind.equals(WITNESS) || option("follow") != null ? List.of() : databases().stream().filter(Files::notExists).toList();
+    }
+
+    /** Whether a server with these arguments would fetch a missing database from the other servers. */
+    public static boolean isRepairable(Path database, List<String> arguments) {
+        return !arguments.contains("--no-self-repair")
+                && StoredDatabase.isRepairable(database, arguments.stream().anyMatch(word -> word.startsWith("--sync-from")));
     }
 
     /** Says that a database is missing, and how to recreate it. */
@@ -91,7 +98,8 @@ public record Instance(String name, String kind, List<String> arguments, List<St
         return members().stream().filter(member -> member.name().equals(option("server-name"))).findFirst();
     }
 
-    private List<MemberAddress> members() {
+    /** All members of its group. */
+    public List<MemberAddress> members() {
         try {
             return option("group") == null ? List.of() : MemberAddress.parse(option("group"));
         } catch (GroupException e) {

@@ -35,11 +35,16 @@ final class InstanceFile {
             // An interrupted write leaves such a file. A server of a pair would start without its partner.
             throw new FatalException(file + " is empty; restore it or, for a standalone server with the default database and socket, add a comment line");
         }
-        boolean isWitness = Stream.of(lines).anyMatch(line -> COMMENT.matcher(line).replaceFirst("").strip().equals(Instance.WITNESS));
+        return parse(file, List.of(lines));
+    }
+
+    /** The same for lines that may not have been written yet. */
+    static List<String> parse(Path file, List<String> lines) {
+        boolean isWitness = lines.stream().anyMatch(line -> COMMENT.matcher(line).replaceFirst("").strip().equals(Instance.WITNESS));
         List<String> words = new ArrayList<>();
-        for (int i = 0; i < lines.length; i++) {
+        for (int i = 0; i < lines.size(); i++) {
             try {
-                words.add(word(lines[i], isWitness));
+                words.add(word(lines.get(i), isWitness));
             } catch (IllegalArgumentException e) {
                 throw new FatalException(file + ", line " + (i + 1) + ": " + e.getMessage());
             }

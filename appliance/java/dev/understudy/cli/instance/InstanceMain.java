@@ -4,7 +4,6 @@ import dev.understudy.cli.ControlClient;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.ProgramExit;
-import dev.understudy.server.assembly.StoredDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class InstanceMain {
             case "reload" -> reload(instance, new ControlClient(name, directories, RELOAD_LIMIT));
             default -> {
                 for (Path database : instance.missing()) {
-                    if (!isRepairable(database, arguments)) {
+                    if (!Instance.isRepairable(database, arguments)) {
                         throw new FatalException(instance.describeMissing(database));
                     }
                 }
@@ -53,10 +52,5 @@ public final class InstanceMain {
         if (instance.option("config-file") != null) {
             server.ask("ovsdb-server/reload");
         }
-    }
-
-    private static boolean isRepairable(Path database, List<String> arguments) {
-        return !arguments.contains("--no-self-repair")
-                && StoredDatabase.isRepairable(database, arguments.stream().anyMatch(word -> word.startsWith("--sync-from")));
     }
 }

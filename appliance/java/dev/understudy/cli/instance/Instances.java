@@ -3,6 +3,9 @@ package dev.understudy.cli.instance;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Posix;
+import dev.understudy.store.disk.FilePaths;
+import dev.understudy.store.disk.IoErrors;
+import dev.understudy.store.disk.LocalDisk;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -11,7 +14,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,10 +61,34 @@ public final class Instances {
         } else if (!Files.isReadable(description(name))) {
             throw new FatalException(description(name) + " cannot be read by the user " + System.getProperty("user.name") + "; check its permissions");
         }
+        return of(name, InstanceFile.read(description(name)));
+    }
+
+    /** The instance that a file with these lines would describe. */
+    public Instance parse(String name, List<String> lines) {
+        return of(name, InstanceFile.parse(description(name), lines));
+    }
+
+    /** Creates or replaces the file of an instance atomically. */
+    public void write(String name, List<String> lines) {
+        Path file = description(name);
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            Files.write(next, lines, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+            // The server, which runs as its own user, reads it.
+            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            new LocalDisk().syncDirectory(FilePaths.directory(file));
+        } catch (IOException e) {
+            throw new FatalException(file + ": cannot be written: " + IoErrors.reason(e));
+        }
+    }
+
+    private Instance of(String name, List<String> words) {
         String kind = Instance.SERVER;
         List<String> arguments = new ArrayList<>();
         List<String> jvmOptions = new ArrayList<>();
-        for (String word : InstanceFile.read(description(name))) {
+        for (String word : words) {
             if (word.equals(Instance.WITNESS) || word.equals(Instance.MEMBER)) {
                 kind = word;
             } else if (word.startsWith("-J")) {

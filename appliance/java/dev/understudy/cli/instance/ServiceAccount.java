@@ -65,6 +65,11 @@ public final class ServiceAccount {
         return isOther ? succeeds("-w", directory) : Files.isWritable(directory);
     }
 
+    /** Whether it may open the files of a directory. */
+    public boolean maySearch(Path directory) {
+        return isOther ? succeeds("-x", directory) : Files.isExecutable(directory);
+    }
+
     private boolean succeeds(String test, Path file) {
         return programs.succeeds(command(List.of("test", test, file.toString())));
     }

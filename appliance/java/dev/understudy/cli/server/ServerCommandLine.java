@@ -18,6 +18,7 @@ import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.Configuration.NamedDatabase;
 import dev.understudy.serve.configuration.ConfigurationFile;
+import dev.understudy.serve.configuration.ConnectionSettings;
 import dev.understudy.serve.configuration.DatabaseSettings.InFile;
 import dev.understudy.serve.configuration.Durability;
 import dev.understudy.serve.configuration.RemoteSettings;
@@ -57,6 +58,8 @@ final class ServerCommandLine {
     private String serverCertificates;
     private String adminCertificates;
     private Durability durability = Durability.PEER;
+    private String tlsRole = "";
+    private ConnectionSettings clients = ConnectionSettings.DEFAULT;
 
     ServerCommandLine(String program, DefaultDirectories directories, LogOptions logging) {
         this.program = program;
@@ -120,9 +123,25 @@ final class ServerCommandLine {
                         Option.required("cluster-secret", value -> clusterSecret = value).yielding(),
                         Option.required("ssl-server-certificates", value -> serverCertificates = value).yielding(),
                         Option.required("ssl-admin-certificates", value -> adminCertificates = value).yielding(),
+                        Option.required("ssl-role", value -> tlsRole = role(value)).yielding(),
+                        Option.required("inactivity-probe", value -> clients = clients.withProbeInterval(probeIntervalMs(value))).yielding(),
                         Option.required("durability", value -> durability = durability(value)).yielding(),
                         Option.flag("no-self-repair", () -> repairsItself = false).yielding()))
                 .flatMap(List::stream).toList();
+    }
+
+    private static String role(String name) {
+        if (name.isEmpty()) {
+            throw new FatalException("--ssl-role needs the name of a role, such as ovn-controller");
+        }
+        return name;
+    }
+
+    private static int probeIntervalMs(String text) {
+        if (!text.matches("\\d{1,9}")) {
+            throw new FatalException("--inactivity-probe=" + text + ": must be a number of milliseconds, or 0 for no probes");
+        }
+        return Integer.parseInt(text);
     }
 
     private static Durability durability(String word) {
@@ -141,7 +160,12 @@ final class ServerCommandLine {
         }
         Configuration configuration = Configuration.EMPTY.withSync(pair.sync(remotes));
         for (String remote : remotes) {
-            configuration = configuration.withRemote(remote, RemoteSettings.DEFAULT);
+            boolean isTls = remote.startsWith("pssl:");
+            configuration = configuration.withRemote(remote,
+                    isTls || remote.startsWith("ptcp:") ? new RemoteSettings(clients, false, isTls ? tlsRole : "") : RemoteSettings.DEFAULT);
+        }
+        if (!tlsRole.isEmpty() && remotes.stream().noneMatch(remote -> remote.startsWith("pssl:"))) {
+            throw new FatalException("--ssl-role=" + tlsRole + ": requires --remote=pssl:PORT; a remote in a database has its own role");
         }
         List<String> databases = operands.isEmpty() && !noDatabases ? List.of(directories.defaultDatabase().toString()) : operands;
         for (String operand : databases) {
@@ -179,6 +203,8 @@ final class ServerCommandLine {
         }
         if (!remotes.isEmpty()) {
             throw new FatalException("--config-file is mutually exclusive with --remote");
+        } else if (!tlsRole.isEmpty() || clients.probeIntervalMs() != null) {
+            throw new FatalException("--config-file is mutually exclusive with --ssl-role and --inactivity-probe; set them for each remote in the file");
         }
         pair.refuseBesideFile();
         if (!operands.isEmpty()) {

@@ -19,7 +19,9 @@ enum DeploymentModel {
     /** The voter that has no database. */
     WITNESS("a group's witness, which votes but has no database", List.of("witness"), List.of("group", "group-secret", "server-name")),
     /** Servers of which a majority has each write. */
-    CLUSTER("a Raft cluster of three or more servers", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen"));
+    CLUSTER("a Raft cluster of three or more servers", List.of("cluster", "address", "join", "cluster-secret"), List.of("schema", "listen")),
+    /** A replica that archives another server's transactions. */
+    RECORDER("a recorder, which archives the transactions of any OVSDB server or cluster", List.of("follow"), List.of());
 
     /** The options that apply to every model with a database. */
     static final List<String> CERTIFICATE_NAMES = List.of("ssl-server-certificates", "ssl-admin-certificates");
@@ -54,7 +56,7 @@ enum DeploymentModel {
 
     /** The one that options speak of, by their names; null when they may be about any. */
     static DeploymentModel of(Set<String> options) {
-        return Stream.of(WITNESS, CLUSTER, GROUP, PAIR).filter(model -> model.own.stream().anyMatch(options::contains)).findFirst().orElse(null);
+        return Stream.of(RECORDER, WITNESS, CLUSTER, GROUP, PAIR).filter(model -> model.own.stream().anyMatch(options::contains)).findFirst().orElse(null);
     }
 
     /** Refuses options that say nothing of it. */

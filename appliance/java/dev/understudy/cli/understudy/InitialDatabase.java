@@ -4,15 +4,11 @@ import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.SchemaFile;
+import dev.understudy.cli.instance.DatabaseMaker;
 import dev.understudy.cli.instance.Instance;
 import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.data.schema.Identifier;
 import dev.understudy.data.schema.OvsdbException;
-import dev.understudy.store.disk.Disk;
-import dev.understudy.store.disk.FileLocks;
-import dev.understudy.store.disk.FilePaths;
-import dev.understudy.store.disk.IoErrors;
-import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
@@ -24,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Finds out what is to be in the database of a new instance, and makes it: an empty one, or the file with which a server begins or joins a cluster. */
@@ -36,10 +33,8 @@ final class InitialDatabase {
     private final Dialog dialog;
     private final ProgramRunner programs;
     private final Map<String, Path> schemas;
-    /** What makes it; empty when it stays as it is. */
-    private List<String> command = List.of();
-    /** Whether the command turns an existing standalone database into a cluster's first member. */
-    private boolean isConversion;
+    /** What makes it; null when it stays as it is. */
+    private Consumer<DatabaseMaker> making;
 
     /** @param given what the command line says, by the names of the options */
     InitialDatabase(Path database, Map<String, String> given, Dialog dialog, ProgramRunner programs, DefaultDirectories directories) {
@@ -66,7 +61,8 @@ final class InitialDatabase {
     /** An empty database, unless there is one. */
     void single(String instance) {
         if (Files.notExists(database)) {
-            command = programs.own("ovsdb-tool", "create", database.toString(), schema(instance, false).toString());
+            Path schema = schema(instance, false);
+            making = maker -> maker.create(schema);
         }
     }
 
@@ -105,20 +101,21 @@ final class InitialDatabase {
             }
             return text.isEmpty() ? null : ListenAddress.read(text, own.port());
         }, place -> place == null ? "" : ThisHost.unreachable(place));
-        if (other == null) {
-            isConversion = Files.exists(database);
-            Path contents = isConversion ? database : schema(instance, true);
-            command = programs.own("ovsdb-tool", "create-cluster", (isConversion ? converted() : database).toString(), contents.toString(), address);
+        if (other == null && Files.exists(database)) {
+            Path kept = database.resolveSibling(database.getFileName() + ".standalone");
+            making = maker -> {
+                maker.toCluster(address, kept);
+                System.out.println("saved the standalone database as " + kept + "; the new cluster starts with its schema and its rows");
+            };
+        } else if (other == null) {
+            Path contents = schema(instance, true);
+            making = maker -> maker.createCluster(contents, address);
         } else if (Files.exists(database)) {
             throw new FatalException(database + " already exists, but a joining member gets its data from the cluster; move the file away first");
         } else {
-            command = programs.own("ovsdb-tool", "join-cluster", database.toString(), databaseName(instance), address, scheme + ":" + other);
+            String name = databaseName(instance);
+            making = maker -> maker.join(name, address, List.of(scheme + ":" + other));
         }
-    }
-
-    /** Where a conversion builds the member's file. */
-    private Path converted() {
-        return FilePaths.temporary(database);
     }
 
     private Path schema(String instance, boolean mayBeDatabase) {
@@ -159,59 +156,15 @@ final class InitialDatabase {
                 text -> !schemas.containsKey(text) && Identifier.isValid(text) ? text : SchemaFile.read(readSchema(text, false)).name());
     }
 
-    /** Makes the database, in a place where the account of the server can keep it. */
     void make(ServiceAccount account) {
-        if (command.isEmpty()) {
+        DatabaseMaker maker = new DatabaseMaker(database, programs, account);
+        if (making == null) {
             System.out.println("keeping the existing database " + database
                     + (given.containsKey("schema") ? "\n--schema is ignored: the database keeps its own schema and its rows" : ""));
+            maker.own();
         } else {
-            Path directory = database.toAbsolutePath().getParent();
-            if (!Files.isDirectory(directory)) {
-                throw new FatalException("cannot create the database: there is no directory " + directory + "; create it first");
-            } else if (!Files.isWritable(directory)) {
-                throw new FatalException("cannot write to " + directory + "; run this command as root");
-            } else if (!account.mayWrite(directory)) {
-                takeNewDisk(directory, account);
-            }
-            if (isConversion) {
-                convert();
-            } else {
-                programs.ask(command);
-            }
+            making.accept(maker);
             System.out.println("created " + database);
-        }
-        // Also one that was there: a setup that was broken off left it to root, or somebody has copied it.
-        account.own(database);
-        account.own(FileLocks.lockFile(database));
-    }
-
-    /** The database keeps its name until the new file is complete. Otherwise a retry after an interruption would create an empty cluster. */
-    private void convert() {
-        Path kept = database.resolveSibling(database.getFileName() + ".standalone");
-        if (Files.exists(kept)) {
-            throw new FatalException(kept + ": remains from an earlier conversion and may still be needed; move it elsewhere, then retry");
-        }
-        Disk disk = new LocalDisk();
-        try (FileLocks.Held _ = new FileLocks().lock(FilePaths.followLinks(database), database.toString())) {
-            disk.delete(converted());
-            programs.ask(command);
-            disk.delete(FileLocks.lockFile(converted()));
-            disk.replace(database, converted(), kept);
-        } catch (IOException e) {
-            throw IoErrors.of(database + ": cannot convert the database for a cluster", e);
-        }
-        System.out.println("saved the standalone database as " + kept + "; the new cluster starts with its schema and its rows");
-    }
-
-    /** A new disk belongs to root. */
-    private static void takeNewDisk(Path directory, ServiceAccount account) {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, file -> !file.endsWith("lost+found"))) {
-            if (files.iterator().hasNext()) {
-                throw new FatalException("the user understudy cannot write to " + directory + "; the server runs as that user, so grant it access");
-            }
-            account.own(directory);
-        } catch (IOException e) {
-            throw new FatalException(directory + ": " + IoErrors.reason(e));
         }
     }
 }

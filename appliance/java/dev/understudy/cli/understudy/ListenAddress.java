@@ -8,7 +8,7 @@ import io.netty.util.NetUtil;
  *
  * @param host a name or an address, one of IPv6 without brackets
  */
-record ListenAddress(String host, int port) {
+public record ListenAddress(String host, int port) {
     private static final int PORT_MAX = 65_535;
 
     /**
@@ -17,7 +17,7 @@ record ListenAddress(String host, int port) {
      * @param port that which is meant when none is given
      * @throws FatalException when it is neither
      */
-    static ListenAddress read(String text, int port) {
+    public static ListenAddress read(String text, int port) {
         int colon = text.lastIndexOf(':');
         boolean isBare = colon < 0 || text.endsWith("]") || text.indexOf(':') < colon && !text.startsWith("[");
         String host = isBare ? text : text.substring(0, colon);

@@ -26,12 +26,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The command that takes one instance away: its service, the file that describes it, and, only if that is asked for, its data. */
-final class RemoveCommand {
+public final class RemoveCommand {
     /** As long as the service waits for it, too. */
     private static final int STOP_LIMIT_SECONDS = 30;
     /** What the names of files that belong to a database go on with after its own: no other instance has a database of such a name. */
     private static final Pattern BELONGING =
-            Pattern.compile("\\.((understudy|archive|raft|raft\\.d)(\\.damaged-.*)?|lost|standalone|(discarded|replaced|damaged|cut)-.*)");
+            Pattern.compile("\\.((understudy|archive|raft|raft\\.d)(\\.damaged-.*)?|lost|(standalone|clustered)(-\\d+)?|(discarded|replaced|damaged|cut)-.*)");
 
     private final DefaultDirectories directories;
     private final Instances instances;
@@ -39,7 +39,7 @@ final class RemoveCommand {
     private boolean stops;
     private boolean purges;
 
-    RemoveCommand(DefaultDirectories directories, Instances instances, ProgramRunner programs) {
+    public RemoveCommand(DefaultDirectories directories, Instances instances, ProgramRunner programs) {
         this.directories = directories;
         this.instances = instances;
         this.programs = programs;
@@ -68,7 +68,7 @@ final class RemoveCommand {
         if (instances.process(name) != 0 && !stops) {
             throw new FatalException(name + " is running; to stop and remove it, run: understudy remove " + name + " --stop" + (purges ? " --purge" : ""));
         }
-        List<Path> data = data(instance);
+        List<Path> data = dataAndLogs(instance);
         List<String> farewell = farewell(instance);
         stop(name);
         delete(instances.description(name));
@@ -109,7 +109,14 @@ final class RemoveCommand {
     }
 
     /** Its databases with everything that belongs to them, or its vote; and its logs. */
-    private List<Path> data(Instance instance) {
+    private List<Path> dataAndLogs(Instance instance) {
+        List<Path> data = data(instance, purges);
+        data.addAll(files(directories.instancesLog(), other -> other.matches(Pattern.quote(instance.name() + ".log") + "(\\.\\d+(\\.gz)?)?")));
+        return data;
+    }
+
+    /** @param isExclusive whether to leave out what another instance uses too */
+    public List<Path> data(Instance instance, boolean isExclusive) {
         List<Path> data = new ArrayList<>();
         for (Path database : instance.databases()) {
             String file = database.getFileName().toString();
@@ -120,11 +127,10 @@ final class RemoveCommand {
         // A directory that --vote-directory names can hold other files too.
         instance.votes(directories).filter(votes -> Files.exists(votes) && votes.toString().endsWith(".vote") && !data.contains(votes)).ifPresent(data::add);
         // Two instances can name the same files, by mistake or by an earlier release's defaults.
-        for (Instance other : purges ? instances.others(instance.name()) : List.<Instance>of()) {
+        for (Instance other : isExclusive ? instances.others(instance.name()) : List.<Instance>of()) {
             Stream.concat(other.votes(directories).stream(), other.databases().stream())
                     .forEach(used -> data.removeIf(file -> used.toAbsolutePath().normalize().startsWith(file.normalize())));
         }
-        data.addAll(files(directories.instancesLog(), other -> other.matches(Pattern.quote(instance.name() + ".log") + "(\\.\\d+(\\.gz)?)?")));
         return data;
     }
 

@@ -8,20 +8,16 @@ import dev.understudy.cli.Option;
 import dev.understudy.cli.ProgramRunner;
 import dev.understudy.cli.TlsOptions;
 import dev.understudy.cli.instance.Instance;
+import dev.understudy.cli.instance.InstanceLines;
 import dev.understudy.cli.instance.Instances;
 import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.net.socket.RemoteList;
 import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.store.disk.FilePaths;
-import dev.understudy.store.disk.IoErrors;
-import dev.understudy.store.disk.LocalDisk;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +34,7 @@ final class SetupCommand {
     private static final int FIRST_PORT = 6641;
     private static final int VOTERS_MIN = 3;
     private static final List<String> VALUES = List.of("schema", "listen", "partner", "server-name", "address", "join", "group", "group-secret",
-            "cluster-secret", "ssl-server-certificates", "ssl-admin-certificates");
+            "cluster-secret", "follow", "ssl-server-certificates", "ssl-admin-certificates");
     private static final List<String> FLAGS = List.of("active", "cluster", "witness");
 
     private final DefaultDirectories directories;
@@ -151,7 +147,7 @@ final class SetupCommand {
         if (model == DeploymentModel.WITNESS) {
             lines.add(Instance.WITNESS);
             readTls(lines);
-            lines.addAll(group(steps, ""));
+            lines.addAll(group(steps, true));
             write(lines);
             steps.print();
             return;
@@ -161,7 +157,10 @@ final class SetupCommand {
         InitialDatabase plan = plan(database);
         String scheme = readTls(lines);
         lines.addAll(certificateNames());
-        if (model != DeploymentModel.CLUSTER) {
+        if (model == DeploymentModel.RECORDER) {
+            recorder(lines, scheme, steps);
+            return;
+        } else if (model != DeploymentModel.CLUSTER) {
             plan.single(name);
         }
         boolean needsPort = model == DeploymentModel.PAIR || model == DeploymentModel.GROUP;
@@ -182,25 +181,43 @@ final class SetupCommand {
             }
             case PAIR -> lines.addAll(pair(scheme, port, steps));
             case GROUP -> {
-                lines.addAll(group(steps, "--vote-directory="));
-                lines.addAll(List.of("--sync-from=group", "--failover=vote"));
+                lines.addAll(group(steps, false));
+                lines.addAll(InstanceLines.VOTING);
             }
             case CLUSTER -> {
                 lines.add(Instance.MEMBER);
                 clusterSecret().ifPresent(lines::add);
                 plan.clustered(name, scheme, ports, false, isGuided);
             }
-            case WITNESS -> throw new IllegalStateException("has no database");
+            case WITNESS, RECORDER -> throw new IllegalStateException("creates no database");
         }
         plan.make(account);
         if (model == DeploymentModel.CLUSTER) {
             steps.cluster(Instance.membership(database), clusterSecret());
         } else if (model != DeploymentModel.ALONE) {
-            lines.addAll(List.of("--pair-model=clustered", "--forward-writes"));
+            lines.addAll(InstanceLines.FORWARDING);
             steps.clients();
         }
         write(lines);
         steps.print();
+    }
+
+    /** A recorder takes its schema from its source, and has no port. */
+    private void recorder(List<String> lines, String scheme, NextSteps steps) {
+        lines.add("--follow=" + dialog.ask("The servers to record, such as ssl:HOST-A:6641,ssl:HOST-B:6641", given.get("follow"), "",
+                text -> readSource(text, scheme)));
+        write(lines);
+        steps.print();
+    }
+
+    private String readSource(String text, String scheme) {
+        List<String> remotes = RemoteList.of(text).remotes();
+        if (text.isBlank() || remotes.isEmpty() || !remotes.stream().allMatch(remote -> remote.matches("(tcp|ssl|unix):\\S+"))) {
+            throw new FatalException("--follow=" + text + ": give the source's remotes, such as ssl:HOST:PORT or unix:FILE, separated by commas");
+        } else if (scheme.equals("tcp") && remotes.stream().anyMatch(remote -> remote.startsWith("ssl:"))) {
+            throw new FatalException("--follow=" + text + ": an ssl: remote requires --private-key, --certificate and --ca-cert");
+        }
+        return text;
     }
 
     /** The option that names it, if there is one. */
@@ -265,12 +282,7 @@ final class SetupCommand {
         boolean isActive = given.containsKey("active") || isGuided && dialog.ask(
                 "Start this server as the active one, with the other as its backup (yes or no)", null, trouble.isEmpty() ? "no" : "", SetupCommand::readYes);
         steps.pair(partner, isActive);
-        List<String> lines = new ArrayList<>(List.of("--server-name=" + given.getOrDefault("server-name", ThisHost.name()),
-                "--sync-from=" + scheme + ":" + partner));
-        if (isActive) {
-            lines.add("--active");
-        }
-        return lines;
+        return InstanceLines.pair(given.getOrDefault("server-name", ThisHost.name()), scheme + ":" + partner, isActive);
     }
 
     private static ListenAddress readPartner(String text, int port) {
@@ -291,8 +303,7 @@ final class SetupCommand {
         return text.equals("yes");
     }
 
-    /** @param votesPrefix what precedes the directory of the votes in the instance file */
-    private List<String> group(NextSteps steps, String votesPrefix) {
+    private List<String> group(NextSteps steps, boolean isWitness) {
         List<MemberAddress> members = dialog.ask("All members, including this one, such as a=HOST-A:7800,b=HOST-B:7800,w=HOST-W:7800", given.get("group"), "",
                 SetupCommand::readGroup);
         List<String> names = members.stream().map(MemberAddress::name).toList();
@@ -311,7 +322,7 @@ final class SetupCommand {
                 this::readSecret);
         String group = String.join(",", members.stream().map(MemberAddress::toString).toList());
         steps.group(group, secret);
-        List<String> lines = new ArrayList<>(List.of("--server-name=" + own, "--group=" + group, "--group-secret=" + secret));
+        List<String> lines = new ArrayList<>(InstanceLines.group(own, group, secret));
         int port = members.get(names.indexOf(own)).port();
         try {
             ports.check(port);
@@ -321,7 +332,7 @@ final class SetupCommand {
         }
         // The other instance may not have marked its directory yet.
         if (instances.others(name).stream().anyMatch(other -> other.member().filter(member -> member.name().equals(own)).isPresent())) {
-            lines.add(votesPrefix + directories.instancesData().resolve(own + "@" + port + ".vote"));
+            lines.add(InstanceLines.votes(InstanceLines.numberedVotes(directories, own, port), isWitness));
         }
         return lines;
     }
@@ -351,17 +362,7 @@ final class SetupCommand {
     }
 
     private void write(List<String> lines) {
-        Path file = instances.description(name);
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        try {
-            Files.write(next, lines, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-            // The server, which runs as its own user, reads it.
-            Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rw-r--r--"));
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-            new LocalDisk().syncDirectory(FilePaths.directory(file));
-        } catch (IOException e) {
-            throw new FatalException(file + ": cannot be written: " + IoErrors.reason(e));
-        }
-        System.out.println("wrote " + file);
+        instances.write(name, lines);
+        System.out.println("wrote " + instances.description(name));
     }
 }

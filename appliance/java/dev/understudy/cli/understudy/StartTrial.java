@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what would keep an instance from starting or listening. It reads the options as the instance does, and changes nothing. */
-final class StartTrial {
+public final class StartTrial {
     /** JVM options that claim a port, a file or much memory, which a running server still has. */
     private static final String EXCLUSIVE_JVM_OPTIONS = "-(agent|javaagent|Xlog|Xrun|XX:StartFlightRecording|XX:.AlwaysPreTouch|Dcom.sun.management).*";
 
@@ -54,7 +54,7 @@ final class StartTrial {
      * @param process the running instance, which has its ports and files; or 0
      * @param tls is given the instance's settings
      */
-    StartTrial(Instance instance, DefaultDirectories directories, ServiceAccount account, long process, Tls tls, Consumer<Finding> findings) {
+    public StartTrial(Instance instance, DefaultDirectories directories, ServiceAccount account, long process, Tls tls, Consumer<Finding> findings) {
         this.instance = instance;
         this.directories = directories;
         this.account = account;
@@ -64,7 +64,7 @@ final class StartTrial {
     }
 
     /** @throws FatalException if an option is wrong */
-    WitnessSettings ofWitness() {
+    public WitnessSettings ofWitness() {
         checkJvm("understudy-witness");
         WitnessSettings witness = WitnessSettings.read(instance.name(), directories, instance.arguments());
         Stream.concat(instance.databases().stream(), instance.votes(directories).stream()).forEach(this::requireDirectory);
@@ -77,7 +77,7 @@ final class StartTrial {
     }
 
     /** @throws FatalException if an option is wrong */
-    ServerSettings ofServer() {
+    public ServerSettings ofServer() {
         checkJvm("ovsdb-server");
         ServerSettings server = ServerSettings.read(instance.name(), directories, instance.arguments());
         ParsedConfiguration parsed = server.readConfiguration();

@@ -14,14 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** This machine, as others see it: its name, its addresses, its ports; and whether it can reach them. */
-final class ThisHost {
+public final class ThisHost {
     private static final int REACH_LIMIT_MS = 3_000;
 
     private ThisHost() {
     }
 
     /** Its name. */
-    static String name() {
+    public static String name() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
         } catch (IOException e) {
@@ -52,7 +52,7 @@ final class ThisHost {
     }
 
     /** Whether the host of a server is this machine. */
-    static boolean isOwn(ListenAddress server) {
+    public static boolean isOwn(ListenAddress server) {
         try {
             InetAddress address = InetAddress.getByName(server.host());
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
@@ -67,7 +67,7 @@ final class ThisHost {
     }
 
     /** Why a server cannot be reached, in a few words; empty when it can. */
-    static String unreachable(ListenAddress server) {
+    public static String unreachable(ListenAddress server) {
         InetSocketAddress address = new InetSocketAddress(server.host(), server.port());
         if (address.isUnresolved()) {
             return "cannot resolve the host name " + server.host();

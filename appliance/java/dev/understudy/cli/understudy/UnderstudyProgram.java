@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 final class UnderstudyProgram {
     static final String MANUAL = "understudy";
     /** What the launcher runs in the place of this program. */
-    private static final List<String> LAUNCHED = List.of("server", "tool", "client", "appctl", "witness", "migrate");
+    private static final List<String> LAUNCHED = List.of("server", "tool", "client", "appctl", "witness", "migrate", "apply");
 
     private final String program;
     private final DefaultDirectories directories;

@@ -4,6 +4,6 @@
  * machine and {@link dev.understudy.cli.understudy.RemoveCommand} takes them away; {@link dev.understudy.cli.understudy.ServerCommands} asks them, and
  * {@link dev.understudy.cli.understudy.ReplayCommand} does again what a server had to discard when another one had taken its place.
  *
- * <p>Invariants: a database that is served is changed only as any client may change it, by transactions. Nothing imports this package.
+ * <p>Invariants: a database that is served is changed only as any client may change it, by transactions. Only {@code cli.site} imports this package.
  */
 package dev.understudy.cli.understudy;

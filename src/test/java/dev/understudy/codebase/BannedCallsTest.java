@@ -26,7 +26,7 @@ class BannedCallsTest {
 
     /** The packages that own the terminal. */
     private static final Set<String> SPEAKERS = Set.of("cli", "cli/appctl", "cli/client", "cli/server", "cli/tool", "cli/understudy",
-            "cli/agent", "cli/instance", "cli/migrate", "base/vlog");
+            "cli/agent", "cli/instance", "cli/migrate", "cli/site", "base/vlog");
 
     private static final Pattern NOT_IN_THE_CORE = Pattern.compile(String.join("|",
             "java/lang/System\\.(currentTimeMillis|nanoTime|getenv|getProperty|exit)",

@@ -32,7 +32,7 @@ class LayersTest {
             "cluster file raft host",
             "pair protocol forward,peering,vote,register host",
             "server session drain assembly control,metrics http",
-            "cli manual . instance agent,appctl,client,migrate,server,tool,witness understudy");
+            "cli manual . instance agent,appctl,client,migrate,server,tool,witness understudy site");
     private static final Map<String, Integer> LAYERS = layers();
 
     /** Any mention of a class of ours, whether as a class, in a descriptor or in a generic signature. */

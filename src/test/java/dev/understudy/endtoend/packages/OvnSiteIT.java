@@ -1,77 +1,113 @@
 package dev.understudy.endtoend.packages;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The site of docs/ovn-site.md, installed from the package, confines its hypervisor and recovers from reboots in every order without an operator.
- * Commands on {@code control} use the shell variables that the page sets. A failed test leaves the hosts' logs in its temporary directory.
- */
+/** The site of docs/ovn-site.md confines its hypervisor, and survives reboots and the loss of a server, with each way of failing over. */
 class OvnSiteIT {
-    private static final List<String> SERVERS = List.of("nb1", "nb2");
+    private static final List<String> PAIR = List.of("nb1", "nb2");
     private static final List<String> VOTERS = List.of("nb1", "nb2", "witness");
-    private static final List<String> DATABASES = List.of("nb", "sb");
-    private static final Duration RECOVERY_LIMIT = Duration.ofMinutes(3);
-    private static final String NBCTL = "ovn-nbctl $keys --timeout=30 ";
-    private static final String HYPERVISOR_KEYS = " -p /etc/ovn/hv1-privkey.pem -c /etc/ovn/hv1-cert.pem -C /etc/ovn/cacert.pem --timeout=30 ";
-    /** Writes numbered keys and records the acknowledged ones. Unlike most southbound data, ovn-northd cannot recreate them. */
-    private static final String WRITERS = """
-            for db in nb sb; do
-                for ((n = 0; ; n++)); do
-                    ovn-${db}ctl $keys --timeout=5 set ${db^^}_Global . external_ids:write$n=done && echo write$n >> /tmp/$db.acknowledged
-                    sleep 0.5
-                done &> /dev/null &
-            done""";
+    private static final List<String> THREE = List.of("nb1", "nb2", "nb3");
 
     private enum Outage { SHUTDOWN, POWER_LOSS }
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path packages;
     @TempDir
     Path disks;
-    private Readers site;
-    private int ports;
+    private OvnSite site;
 
     @BeforeEach
-    void followThePage() throws IOException {
-        BuiltPackages.copyTo(packages);
-        site = new Readers(packages, Map.of());
-        for (String host : VOTERS) {
-            site.addDisk(host, disks.resolve(host));
-            run(host, "sed -i 's/.* " + host + "$/127.0.1.1 " + host + "/' /etc/hosts");
-            // apt would spend seconds reading these.
-            run(host, "rm -rf /var/lib/apt/lists/*");
-        }
-        site.follow(Page.commands(Path.of("docs/ovn-site.md")));
-        for (String host : VOTERS) {
-            run(host, "sync --file-system /disk");
-        }
+    void makeTheNetwork() throws IOException {
+        site = new OvnSite(packages);
     }
 
     @AfterEach
     void saveLogsAndStop() throws IOException {
-        try (Readers running = site) {
-            for (String host : List.of("nb1", "nb2", "witness", "control", "hv1")) {
-                running.machine(host).type("{ journalctl; tail -n +1 /var/log/{understudy,ovn}/*.log; } > /packages/" + host + ".log");
-            }
-        }
+        site.close();
+    }
+
+    @Test
+    void rebuildsAServerWithAWitness() throws IOException {
+        failOverAndRebuild("witness", PAIR, VOTERS);
+    }
+
+    @Test
+    void rebuildsAServerOfACluster() throws IOException {
+        failOverAndRebuild("cluster", THREE, THREE);
+    }
+
+    @Test
+    void rebuildsAServerUnderPacemaker() throws IOException {
+        failOverAndRebuild("pacemaker", THREE, THREE);
+    }
+
+    private void failOverAndRebuild(String failover, List<String> servers, List<String> members) throws IOException {
+        site.followThePage(failover);
+        List<String> daemons = site.daemons();
+        site.startWriters();
+        site.awaitHealth(members);
+        site.assertUnchanged(members);
+        site.bindPort();
+        site.assertHypervisorConfined(servers);
+
+        String lost = site.active("sb", servers);
+        List<String> others = servers.stream().filter(server -> !server.equals(lost)).toList();
+        site.hosts.destroy(lost);
+        site.bindPort();
+        String file = site.run("control", "cat /etc/ovn/site.yaml").replace("[control]", "[control, standby]");
+        site.edit(file, members.stream().filter(member -> !member.equals(lost)).toArray(String[]::new));
+        site.assertRefused(others.getFirst(), OvnSite.APPLY, "must wait until " + lost + " runs");
+
+        site.install(lost);
+        site.apply(lost);
+        site.apply(others.toArray(String[]::new));
+        site.run(members.getLast(), OvnSite.APPLY);
+        site.awaitHealth(members);
+        site.run(lost, "systemctl start understudy-backup@ovn-sb && understudy verify --archive=/var/backups/understudy/ovn-sb");
+        assertTrue(site.await("control", "curl -sS --cacert cacert.pem --key control-privkey.pem --cert control-cert.pem https://" + lost + ":9642/metrics")
+                .contains("understudy_health"));
+
+        failOverTo(lost, servers, members);
+        site.bindPort();
+        site.assertNothingLost(List.of(lost));
+        site.assertHypervisorConfined(List.of(lost));
+        assertEquals(daemons, site.daemons(), "systemd restarted ovn-northd or ovn-controller");
+    }
+
+    /** Kills the active southbound server until the given one has taken over. */
+    private void failOverTo(String successor, List<String> servers, List<String> members) throws IOException {
+        String kill = "kill -KILL $(cat /run/understudy/ovn-sb.pid /run/resource-agents/understudy-ovn-sb/pid 2> /dev/null)";
+        Waiting.until(Duration.ofMinutes(10), () -> {
+            site.awaitHealth(members);
+            String active = site.active("sb", servers);
+            site.run(active, kill);
+            return !active.equals(successor) && site.active("sb", servers).equals(successor);
+        }, () -> successor + " takes over");
     }
 
     @Test
     void survivesRebootsInEveryOrder() throws IOException {
-        List<String> daemons = daemons();
-        run("control", WRITERS);
+        for (String host : VOTERS) {
+            site.hosts.addDisk(host, disks.resolve(host));
+        }
+        site.followThePage("witness");
+        for (String host : VOTERS) {
+            site.run(host, "sync --file-system /disk");
+        }
+        List<String> daemons = site.daemons();
+        site.startWriters();
         assertRecovered();
 
         rebootInTurn(Outage.SHUTDOWN, List.of("nb1", "nb2", "witness"));
@@ -81,28 +117,16 @@ class OvnSiteIT {
         rebootTogether(Outage.SHUTDOWN, List.of("witness", "nb1", "nb2"));
         rebootTogether(Outage.POWER_LOSS, List.of("witness", "nb2", "nb1"));
 
-        assertEquals(daemons, daemons(), "systemd restarted ovn-northd or ovn-controller");
-    }
-
-    @Test
-    void bindsAPortThroughAFailoverAndConfinesTheHypervisor() throws IOException {
-        awaitHealth();
-        bindPort();
-        assertHypervisorConfined();
-        String active = run("nb1", "understudy status -t ovn-sb").contains("nb1 is active") ? "nb1" : "nb2";
-        stop(Outage.POWER_LOSS, List.of(active));
-        bindPort();
-        site.boot(active);
-        awaitHealth();
-        assertHypervisorConfined();
+        assertEquals(daemons, site.daemons(), "systemd restarted ovn-northd or ovn-controller");
+        site.assertUnchanged(VOTERS);
     }
 
     private void rebootInTurn(Outage outage, List<String> order) throws IOException {
         for (String host : order) {
             stop(outage, List.of(host));
-            bindPort();
-            site.boot(host);
-            awaitHealth();
+            site.bindPort();
+            site.hosts.boot(host);
+            site.awaitHealth(VOTERS);
         }
         assertRecovered();
     }
@@ -110,7 +134,7 @@ class OvnSiteIT {
     private void rebootTogether(Outage outage, List<String> order) throws IOException {
         stop(outage, order);
         for (String host : order) {
-            site.boot(host);
+            site.hosts.boot(host);
         }
         assertRecovered();
     }
@@ -118,78 +142,15 @@ class OvnSiteIT {
     private void stop(Outage outage, List<String> hosts) throws IOException {
         System.out.println(outage + " of " + hosts);
         switch (outage) {
-            case SHUTDOWN -> site.shutDown(hosts);
-            case POWER_LOSS -> site.cutPower(hosts);
+            case SHUTDOWN -> site.hosts.shutDown(hosts);
+            case POWER_LOSS -> site.hosts.cutPower(hosts);
         }
     }
 
     private void assertRecovered() throws IOException {
-        awaitHealth();
-        bindPort();
-        assertEquals(ports, await("control", NBCTL + "lsp-list first").lines().filter(line -> line.contains("(port")).count());
-        for (String database : DATABASES) {
-            assertNothingLost(database);
-        }
-        assertHypervisorConfined();
-    }
-
-    private void awaitHealth() {
-        VOTERS.forEach(host -> await(host, "understudy status --check"));
-        await("nb1", "understudy check");
-    }
-
-    /** A port comes up only after ovn-northd and ovn-controller have both read and written. */
-    private void bindPort() throws IOException {
-        ports++;
-        String port = "port" + ports;
-        await("control", NBCTL + "--may-exist lsp-add first " + port);
-        run("hv1", "ovs-vsctl add-port br-int %1$s -- set Interface %1$s type=dummy external-ids:iface-id=%1$s".formatted(port));
-        await("control", NBCTL + "wait-until Logical_Switch_Port " + port + " up=true");
-        await("control", NBCTL + "--wait=hv sync");
-    }
-
-    private void assertNothingLost(String database) throws IOException {
-        List<String> acknowledged = await("control", "grep write /tmp/" + database + ".acknowledged").lines().toList();
-        for (String server : SERVERS) {
-            String read = "ovn-%1$sctl --db=unix:/run/understudy/ovn-%1$s.sock --no-leader-only get %1$s_global . external_ids".formatted(database);
-            // A backup shows the last write a moment after its acknowledgement.
-            String stored = await(server, read + " | grep " + acknowledged.getLast() + "=");
-            assertEquals(List.of(), acknowledged.stream().filter(key -> !stored.contains(key + "=")).toList(), "lost from " + database + " on " + server);
-        }
-    }
-
-    private void assertHypervisorConfined() {
-        String write = "ovn-sbctl" + HYPERVISOR_KEYS + "--no-leader-only --db=%s set SB_Global . external_ids:forbidden=yes";
-        for (String server : SERVERS) {
-            assertRefused(write.formatted("ssl:" + server + ":6642"), "RBAC rules for client");
-            assertRefused("ovsdb-client" + HYPERVISOR_KEYS + "list-dbs ssl:" + server + ":6641", "admits only the certificates in --ssl-admin-certificates");
-        }
-    }
-
-    /** Repeats a command that fails for another reason, such as a slow handshake. It must never succeed. */
-    private void assertRefused(String command, String reason) {
-        Waiting.until(RECOVERY_LIMIT, () -> {
-            Machine.Answer answer = site.machine("hv1").type(command);
-            assertNotEquals(0, answer.status(), command);
-            return answer.said().contains(reason);
-        }, () -> command + " fails with: " + reason);
-    }
-
-    private List<String> daemons() throws IOException {
-        return List.of(run("control", "pidof ovn-northd"), run("hv1", "pidof ovn-controller"));
-    }
-
-    private String run(String host, String command) throws IOException {
-        return site.machine(host).run(command);
-    }
-
-    /** Repeats a command until it succeeds, and returns its output. */
-    private String await(String host, String command) {
-        StringBuilder output = new StringBuilder();
-        Waiting.until(RECOVERY_LIMIT, () -> {
-            output.append(run(host, command + " || { sleep 1; false; }"));
-            return true;
-        }, () -> host + "# " + command + " (logs are in " + packages + ")");
-        return output.toString();
+        site.awaitHealth(VOTERS);
+        site.bindPort();
+        site.assertNothingLost(PAIR);
+        site.assertHypervisorConfined(PAIR);
     }
 }

@@ -130,6 +130,16 @@ final class Readers implements AutoCloseable {
         }
     }
 
+    /** Destroys a host that has no disk. Its peers see no connection close, and its next boot is that of a new machine. */
+    void destroy(String name) throws IOException {
+        inCabinet("link", "delete", name);
+        machines.remove(name).close();
+    }
+
+    boolean isUp(String name) {
+        return machines.containsKey(name);
+    }
+
     private void inCabinet(String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of("nsenter", "--net", "--target", Long.toString(cabinet.pid()), "ip"));
         command.addAll(List.of(words));

@@ -1,0 +1,86 @@
+package dev.understudy.cli.site;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.understudy.cli.FatalException;
+import dev.understudy.cli.site.Plan.Change;
+import dev.understudy.cli.site.Site.Part;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** One run of {@code apply}: takes the steps, or only lists them, and finds out how the servers are doing. */
+final class Application {
+    /** A started server can need further steps, such as removing a member. */
+    private static final int ROUNDS_MAX = 5;
+    private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
+
+    /** @param waitingFor the members that do not answer */
+    record Server(String health, List<String> faults, @JsonProperty("waiting_for") List<String> waitingFor) {}
+
+    private final Surroundings surroundings;
+    private final boolean isDryRun;
+    private final Consumer<Change> listener;
+    private final List<Change> changes = new ArrayList<>();
+
+    /** @param listener gets each change before it is made */
+    Application(Surroundings surroundings, boolean isDryRun, Consumer<Change> listener) {
+        this.surroundings = surroundings;
+        this.isDryRun = isDryRun;
+        this.listener = listener;
+    }
+
+    List<Change> changes() {
+        return changes;
+    }
+
+    void apply(HostPlanner planner) {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            Plan plan = planner.plan();
+            take(plan);
+            if (isDryRun || plan.steps().isEmpty()) {
+                return;
+            }
+        }
+        throw new FatalException("this host still differs from the site file; see the remaining steps with --dry-run, and the servers with: understudy status");
+    }
+
+    void leave() {
+        Plan plan = new Plan();
+        new RemovalPlanner(surroundings, plan).planLeave();
+        take(plan);
+    }
+
+    private void take(Plan plan) {
+        if (!isDryRun) {
+            plan.requirePossible();
+        }
+        for (Plan.Step step : plan.steps()) {
+            changes.add(step.change());
+            listener.accept(step.change());
+            if (!isDryRun) {
+                step.work().run();
+            }
+        }
+        plan.requirePossible();
+    }
+
+    /** Waits a while for changed servers to catch up, so that the next host's drain finds them ready. */
+    Map<String, Server> servers(Site site, HostPlanner planner) {
+        Map<String, Server> servers = new LinkedHashMap<>();
+        Host host = surroundings.host();
+        for (SiteDatabase database : isDryRun ? List.<SiteDatabase>of() : site.databasesOf(planner.name())) {
+            String target = planner.isUnderPacemaker() ? new PacemakerResource(surroundings, database.name(), planner.name()).control() : database.name();
+            List<String> absent = site.part(planner.name()) == Part.RECORDER ? List.of() : site.members().stream()
+                    .filter(other -> !other.equals(planner.name()) && !host.unreachable(site.place(other, site.peerPort(database))).isEmpty()).toList();
+            if (absent.isEmpty() && !changes.isEmpty()) {
+                surroundings.await(SETTLE_LIMIT, () -> !ServerStatus.of(host, target).isStarting());
+            }
+            ServerStatus status = ServerStatus.of(host, target);
+            servers.put(database.name(), new Server(status.health(), status.faults(), absent));
+        }
+        return servers;
+    }
+}

@@ -1,0 +1,38 @@
+package dev.understudy.cli.site;
+
+import dev.understudy.cli.TextFiles;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Plans the systemd timer that backs up one database's archive. */
+record BackupTimer(Surroundings surroundings, String name) {
+    /** @param resource null unless Pacemaker runs the server */
+    void plan(Plan plan, boolean isWanted, PacemakerResource resource) {
+        Host host = surroundings.host();
+        Path dropIn = surroundings.directories().instances().resolveSibling("systemd/system/understudy-backup@" + name + ".service.d/site.conf");
+        List<String> old = TextFiles.read(dropIn);
+        List<String> wanted = isWanted && resource != null ? ofResource(resource) : List.of();
+        if (!old.equals(wanted)) {
+            plan.add(name, (wanted.isEmpty() ? "remove " : "write ") + dropIn, old, wanted, () -> {
+                if (wanted.isEmpty()) {
+                    TextFiles.delete(dropIn);
+                } else {
+                    TextFiles.write(dropIn, wanted);
+                }
+                host.run("systemctl", "daemon-reload");
+            });
+        }
+        String timer = "understudy-backup@" + name + ".timer";
+        boolean isEnabled = host.succeeds("systemctl", "is-enabled", "--quiet", timer);
+        if (isWanted ? !isEnabled || !host.succeeds("systemctl", "is-active", "--quiet", timer) : isEnabled) {
+            String verb = isWanted ? "enable" : "disable";
+            plan.add(name, verb + " " + timer, () -> host.run("systemctl", verb, "--now", "--quiet", timer));
+        }
+    }
+
+    /** Pacemaker's server runs as root, and is no instance. */
+    private List<String> ofResource(PacemakerResource resource) {
+        return List.of(SiteOptions.MARK, "[Service]", "User=root", "Group=root", "ExecStart=",
+                "ExecStart=/usr/lib/understudy/bin/understudy backup --prune --target=" + resource.control() + " /var/backups/understudy/%i");
+    }
+}

@@ -90,6 +90,9 @@ public final class ApplyMain {
         } else {
             out.println(!isChanged ? "nothing to change" : isDryRun ? "dry run: nothing was changed" : "done");
             servers.forEach(this::print);
+            if (!leaves && file.site().backup() == null) {
+                out.println("no backups are made: name a place on another machine with the key backup, or write 'backup: none'");
+            }
             printClients(connections);
         }
         return isChanged && isDetailed ? CHANGED : 0;

@@ -24,15 +24,20 @@ record BackupTimer(Surroundings surroundings, String name) {
         }
         String timer = "understudy-backup@" + name + ".timer";
         boolean isEnabled = host.succeeds("systemctl", "is-enabled", "--quiet", timer);
-        if (isWanted ? !isEnabled || !host.succeeds("systemctl", "is-active", "--quiet", timer) : isEnabled) {
-            String verb = isWanted ? "enable" : "disable";
-            plan.add(name, verb + " " + timer, () -> host.run("systemctl", verb, "--now", "--quiet", timer));
+        if (isWanted && !(isEnabled && host.succeeds("systemctl", "is-active", "--quiet", timer))) {
+            plan.add(name, "enable " + timer, () -> host.run("systemctl", "enable", "--now", "--quiet", timer));
+        } else if (!isWanted && isEnabled) {
+            plan.add(name, "disable " + timer, () -> {
+                host.run("systemctl", "disable", "--now", "--quiet", timer);
+                // A server that still runs would report its last backup as overdue.
+                host.succeeds("understudy", "backup", "--forget", "--target=" + (resource == null ? name : resource.control()));
+            });
         }
     }
 
     /** Pacemaker's server runs as root, and is no instance. */
     private List<String> ofResource(PacemakerResource resource) {
         return List.of(SiteOptions.MARK, "[Service]", "User=root", "Group=root", "ExecStart=",
-                "ExecStart=/usr/lib/understudy/bin/understudy backup --prune --target=" + resource.control() + " /var/backups/understudy/%i");
+                "ExecStart=/usr/lib/understudy/bin/understudy backup --prune --target=" + resource.control());
     }
 }

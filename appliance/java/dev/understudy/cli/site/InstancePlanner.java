@@ -313,7 +313,7 @@ final class InstancePlanner {
         }
     }
 
-    /** The members that must answer before a restart. If a port changes, the drain finds out instead: some members are still on the former one. */
+    /** The members that must answer on their new port before a restart. If a port changes, some are still on the former one. */
     private List<String> neededMembers(Instance wanted) {
         return old == null || ports(old).equals(ports(wanted)) ? site.members() : site.members().stream().filter(member -> ports(old).stream()
                 .allMatch(port -> !host.unreachable(site.place(member, port)).isEmpty())).toList();

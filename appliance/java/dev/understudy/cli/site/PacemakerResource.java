@@ -46,7 +46,7 @@ record PacemakerResource(Surroundings surroundings, String name, String node) {
             <instance_attributes id="@NAME-all"><nvpair id="@NAME-all-databases" name="databases" value="@DATABASE"/></instance_attributes>
             <meta_attributes id="@NAME-meta"><nvpair id="@NAME-failure-timeout" name="failure-timeout" value="5min"/></meta_attributes>
             <operations>
-              <op id="@NAME-start" name="start" interval="0" timeout="120s"/><op id="@NAME-stop" name="stop" interval="0" timeout="20s"/>
+              <op id="@NAME-start" name="start" interval="0" timeout="60s"/><op id="@NAME-stop" name="stop" interval="0" timeout="20s"/>
               <op id="@NAME-promote" name="promote" interval="0" timeout="30s"/><op id="@NAME-demote" name="demote" interval="0" timeout="15s"/>
               <op id="@NAME-monitor-promoted" name="monitor" interval="2s" role="Promoted" timeout="10s"/>
               <op id="@NAME-monitor-unpromoted" name="monitor" interval="3s" role="Unpromoted" timeout="10s"/>

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param failover null in a site of recorders
  * @param witness null if there is none
  * @param listen null for all IPv4 addresses
- * @param backup null for the default directory
+ * @param backup null if the file has yet to name a place. A copy on the same disk would be no backup, so there is no default
  */
 record Site(Failover failover, List<String> servers, String witness, List<String> relays, List<String> follow, Map<String, String> addresses, String listen,
         List<SiteDatabase> databases, List<String> administrators, Tls tls, String secret, String schemas, Http http, String backup, Integer inactivityProbe,

@@ -121,9 +121,8 @@ record SiteOptions(Site site, String host, SiteDatabase database) {
         if (hasArchive()) {
             lines.add("--archive");
         }
-        if (hasBackup() && site.backup() != null) {
-            // Each archive needs its own directory.
-            lines.add("--backup-to=" + site.backup() + (site.backup().matches(".*[:/]") ? "" : "/") + host + "/" + database.name());
+        if (hasBackup()) {
+            lines.add("--backup-to=" + site.backup());
         }
         if (part != Part.WITNESS) {
             // A relay takes only the JVM's options: the others are about database files.
@@ -169,7 +168,7 @@ record SiteOptions(Site site, String host, SiteDatabase database) {
     }
 
     boolean hasBackup() {
-        return hasArchive() && !Site.NONE.equals(site.backup());
+        return hasArchive() && site.backup() != null && !site.backup().equals(Site.NONE);
     }
 
     List<String> otherServers() {

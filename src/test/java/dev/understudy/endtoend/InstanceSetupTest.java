@@ -66,6 +66,15 @@ class InstanceSetupTest {
     }
 
     @Test
+    void aRecorderGetsItsSourceAndNoDatabase() throws IOException {
+        assertTrue(understudy("setup", "copy", "--follow=db1:6641").run().err().contains("give the source's remotes"));
+        assertTrue(understudy("setup", "copy", "--follow=ssl:db1:6641").run().err().contains("requires --private-key"));
+        understudy("setup", "copy", "--follow=tcp:db1:6641,tcp:db2:6641").output();
+        assertEquals(List.of("--archive", "--follow=tcp:db1:6641,tcp:db2:6641"), options("copy"));
+        assertTrue(Files.notExists(directory.resolve("copy.db")));
+    }
+
+    @Test
     void purgingAnInstanceLeavesTheVotesOfAnotherWithTheSameServerName() throws IOException {
         for (String name : List.of("nb", "sb")) {
             setup(name, "--listen=" + Ports.free(), "--server-name=a", group()).expectSuccess();

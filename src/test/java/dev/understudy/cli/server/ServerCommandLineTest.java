@@ -17,6 +17,7 @@ import dev.understudy.serve.configuration.DatabaseSettings.Relay;
 import dev.understudy.serve.configuration.Durability;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
+import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.configuration.SyncSettings;
 import dev.understudy.serve.configuration.TlsNames;
@@ -56,6 +57,19 @@ class ServerCommandLineTest {
         assertEquals(Durability.PEER, settings.durability());
         assertTrue(settings.columnDiff());
         assertEquals(Path.of("/var/run/openvswitch/ovsdb-server.pid"), read("--pidfile").daemon().pidfile());
+    }
+
+    @Test
+    void aRoleAndAProbeIntervalApplyToNetworkListeners() {
+        Map<String, RemoteSettings> remotes = read("--ssl-role=hv", "--inactivity-probe=60000", "--remote=pssl:1", "--remote=ptcp:2", "--remote=punix:/s")
+                .configuration().remotes();
+        ConnectionSettings patient = ConnectionSettings.DEFAULT.withProbeInterval(60_000);
+        assertEquals(Map.of("pssl:1", new RemoteSettings(patient, false, "hv"), "ptcp:2", new RemoteSettings(patient, false, ""),
+                "punix:/s", RemoteSettings.DEFAULT), remotes);
+        assertThrows(FatalException.class, () -> read("--ssl-role=hv", "--remote=ptcp:2"));
+        assertThrows(FatalException.class, () -> read("--ssl-role=hv", "--config-file=c.json"));
+        assertThrows(FatalException.class, () -> read("--ssl-role=", "--remote=pssl:1"));
+        assertThrows(FatalException.class, () -> read("--inactivity-probe=1m"));
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ApplyTest {
     private static final String MANUAL = "failover: manual\nservers: [nb1, nb2]\n";
     private static final String WITNESS = "failover: witness\nservers: [nb1, nb2]\nwitness: w1\n";
+    private static final String BACKUP = "backup: /mnt/backups\n";
     private static final String CLUSTER = "failover: cluster\nservers: [nb1, nb2, nb3]\n";
     private static final String SLOWER = "inactivity-probe: 90000\n";
 

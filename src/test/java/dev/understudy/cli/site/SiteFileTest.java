@@ -122,7 +122,7 @@ class SiteFileTest {
                 options: [-J-Xmx4g, --archive-max-age=30d]
                 """;
         assertTrue(lines(site, "nb1").containsAll(List.of("--remote=pssl:6642:[::]", "--http=[::]:9642", "--http-reader=prometheus", "-J-Xmx4g",
-                "--ssl-admin-certificates=control,r1", "--backup-to=store:ovn/nb1/ovn-sb", "--archive-max-age=30d")));
+                "--ssl-admin-certificates=control,r1", "--backup-to=store:ovn", "--archive-max-age=30d")));
         List<String> relay = lines(site, "r1");
         assertTrue(relay.containsAll(List.of("relay:OVN_Southbound:ssl:[2001:db8::1]:6642,ssl:nb2:6642", "--ssl-role=ovn-controller", "-J-Xmx4g")));
         assertFalse(String.join(" ", relay).contains("--archive"));

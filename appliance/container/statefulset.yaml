@@ -87,7 +87,8 @@ spec:
             - --ca-cert=/etc/understudy/tls/ca.crt
             - --ssl-server-certificates=ovsdb
             - --ssl-admin-certificates=control
-            - --remote=db:OVN_Southbound,SB_Global,connections
+            - --ssl-role=ovn-controller
+            - --inactivity-probe=60000
             - --archive
             - --archive-max-size=2G
           env:

@@ -141,7 +141,7 @@ def alone():
 
 def rights(pods):
     """A hypervisor's certificate has its role in the southbound database, and nothing else. A client without TLS has nothing."""
-    until("the hypervisors get a role", lambda: client("control", "sb", pods, "set-connection", "role=ovn-controller", "pssl:6642").returncode == 0)
+    until("an administrator writes", lambda: client("control", "sb", pods, "init").returncode == 0)
     until("a hypervisor reads", lambda: client("hv1", "sb", pods, "list", "SB_Global").returncode == 0)
     until("its role limits it", lambda: "RBAC" in client("hv1", "sb", pods, "set", "SB_Global", ".", "external_ids:a=b").stderr)
     assert client("hv1", "nb", pods[:1], "--no-leader-only", "ls-list").returncode != 0

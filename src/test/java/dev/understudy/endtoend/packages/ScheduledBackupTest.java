@@ -67,6 +67,7 @@ class ScheduledBackupTest {
     @Tag("release")
     void aServerIsRebuiltFromS3() throws IOException {
         Sandbox.run(directory, FUNCTIONS + """
+                unset AWS_CA_BUNDLE # With it, rclone 1.60 cannot use S3 at all.
                 mkdir -p objects/bucket
                 'SERVER' serve s3 --addr=127.0.0.1:8080 --auth-key=key,secret objects > storage.log 2>&1 &
                 printf '%s\\n' '[storage]' 'type = s3' 'provider = Other' 'endpoint = http://127.0.0.1:8080' 'access_key_id = key' \\

@@ -19,20 +19,23 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * The command {@code backup}. The server hears the result of a scheduled backup: one to its {@code --backup-to} or, without that option, one by the timer.
  *
- * @param server gives a command to the server, and throws an {@link ArchiveException} if it refuses
  * @param database null unless the operator has named one
  */
-record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, DefaultDirectories directories, RcloneAccess remotes, String database,
+record ArchiveBackupCommand(Server server, DefaultDirectories directories, RcloneAccess remotes, String database,
         boolean prunes, PrintStream out, Consumer<String> warnings) {
     /** The timer's unit sets it, so it is also there if a drop-in replaces the command. It names the directory for a server without a destination. */
     private static final String TIMER_VARIABLE = "UNDERSTUDY_TIMER_DIRECTORY";
+
+    interface Server {
+        /** @throws ArchiveException if the server refuses */
+        String ask(String command, List<String> arguments);
+    }
 
     /** @param destination null if the server has no {@code --backup-to} */
     private record Plan(BackupPlace destination, List<Job> jobs) {}
@@ -86,7 +89,7 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
     private Plan plan() {
         List<String> lines;
         try {
-            lines = server.apply("backup-plan", Stream.ofNullable(database).toList()).lines().toList();
+            lines = server.ask("backup-plan", Stream.ofNullable(database).toList()).lines().toList();
         } catch (ArchiveException e) {
             if (!e.getMessage().contains("is not a valid command")) {
                 throw e;
@@ -109,7 +112,7 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
 
     /** Returns the archive's directory and, if it is not up to date, the reason. */
     private List<String> flush(String name) {
-        List<String> lines = server.apply("archive", Stream.ofNullable(name).toList()).lines().toList();
+        List<String> lines = server.ask("archive", Stream.ofNullable(name).toList()).lines().toList();
         lines.stream().skip(1).forEach(warnings);
         return lines;
     }
@@ -150,7 +153,7 @@ record ArchiveBackupCommand(BiFunction<String, List<String>, String> server, Def
 
     private void report(Job job, String... result) {
         if (job.isWatched) {
-            server.apply("backup-result", Stream.concat(Stream.of(job.database), Stream.of(result)).toList());
+            server.ask("backup-result", Stream.concat(Stream.of(job.database), Stream.of(result)).toList());
         }
     }
 

@@ -36,7 +36,7 @@ public final class BulkLoad {
     /**
      * Adds a row.
      *
-     * @param columns the contents by column index, all right for their types; taken over
+     * @param columns the contents by column index, all right for their types
      * @return false when the table has a row with this UUID; the load has then failed
      */
     public boolean add(TableSchema tableSchema, UuidAtom uuid, Datum[] columns) {
@@ -44,7 +44,7 @@ public final class BulkLoad {
         if (table.slotOf(uuid) >= 0) {
             return false;
         }
-        Row row = predecessor.share(tableSchema, new Row(uuid, database.uuids().nextHigh(), database.uuids().nextLow(), columns));
+        Row row = predecessor.share(tableSchema, new Row(uuid, database.uuids().nextLow(), columns));
         table.load(row);
         atoms += row.atomCount();
         return true;

@@ -37,7 +37,13 @@ public record Condition(List<Clause> clauses) {
     public record Comparison(ColumnSchema column, ConditionFunction function, Datum argument) implements Clause {
         @Override
         public boolean holds(Row row) {
-            return function.holds(row.get(column), argument);
+            return switch (function) {
+                case EQUAL -> row.holds(column, argument);
+                case NOT_EQUAL -> !row.holds(column, argument);
+                case INCLUDES -> column.type().isScalar() ? row.holds(column, argument) : row.hasEach(column.index(), argument, true);
+                case EXCLUDES -> column.type().isScalar() ? !row.holds(column, argument) : row.hasEach(column.index(), argument, false);
+                case LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> function.holds(row.get(column), argument);
+            };
         }
     }
 
@@ -115,7 +121,7 @@ public record Condition(List<Clause> clauses) {
         long steps = 0;
         for (int i = 0; i < clauses.size(); i++) {
             if (clauses.get(i) instanceof Comparison comparison) {
-                steps += Math.min(comparison.argument().size(), row.get(comparison.column()).size());
+                steps += Math.min(comparison.argument().size(), comparison.column().index() < 0 ? 1 : row.size(comparison.column().index()));
             }
         }
         return steps;

@@ -56,12 +56,7 @@ final class ConversionCheck {
      * @throws OvsdbException when a value does not fit its type, or a constraint is broken
      */
     long run() {
-        long growthBytes = 0;
-        for (TableConversion table : tables) {
-            for (int slot = 0; slot < table.slotLimit(); slot++) {
-                growthBytes += table.row(slot) == null ? 0 : table.growthBytes(slot, table.columns(slot, round));
-            }
-        }
+        long growthBytes = tables.stream().mapToLong(TableConversion::growthBytes).sum();
         for (TableConversion table : tables) {
             for (int slot = 0; slot < table.slotLimit() && table.table().strongColumns().length > 0; slot++) {
                 if (table.row(slot) != null) {

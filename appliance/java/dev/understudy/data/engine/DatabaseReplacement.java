@@ -75,12 +75,15 @@ public final class DatabaseReplacement {
 
     /** A row like {@code row} that shares what is unchanged with its old version. It is that version if nothing has changed. */
     static Row share(Row old, Row row) {
-        Datum[] columns = row.copyColumns();
-        boolean alike = true;
-        for (int i = 0; i < columns.length; i++) {
-            columns[i] = old.get(i) == columns[i] ? columns[i] : DatumVersions.share(old.get(i), columns[i]);
-            alike &= columns[i] == old.get(i);
+        Datum[] changed = null;
+        for (int i = row.columnCount() - 1; i >= 0; i--) {
+            Datum before = row.differsIn(i, old) ? old.get(i) : null;
+            Datum value = before == null ? null : DatumVersions.share(before, row.get(i));
+            if (value != before) {
+                changed = changed == null ? new Datum[row.columnCount()] : changed;
+                changed[i] = value;
+            }
         }
-        return alike ? old : new Row(old.uuid(), row.versionHigh(), row.versionLow(), columns);
+        return changed == null ? old : old.rearranged(row.versionLow(), changed, null);
     }
 }

@@ -38,7 +38,7 @@ final class DistinctRows {
     private int hash(Row row) {
         int hash = 1;
         for (ColumnSchema column : columns) {
-            hash = 31 * hash + row.get(column).hashCode();
+            hash = 31 * hash + (column.index() < 0 ? row.get(column).hashCode() : row.hash(column.index()));
         }
         hash *= 0x9e3779b9;
         return hash ^ hash >>> 16;
@@ -46,7 +46,7 @@ final class DistinctRows {
 
     private boolean isSame(Row a, Row b) {
         for (ColumnSchema column : columns) {
-            if (!a.get(column).equals(b.get(column))) {
+            if (!a.isEqualIn(column, b)) {
                 return false;
             }
         }

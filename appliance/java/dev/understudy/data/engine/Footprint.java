@@ -13,10 +13,13 @@ import java.util.function.Consumer;
 public final class Footprint {
     /** What a table needs for each row, and again for each of its indexes. */
     private static final int SLOT_BYTES = 24;
+    /** The row's place in a page, and in two arrays that grow by half. */
+    private static final int PLACE_BYTES = 16;
     private static final int RECENT_VALUES = 1 << 14;
 
     private final Datum[] recent = new Datum[RECENT_VALUES];
     private final Consumer<Atom> atomCounter = this::discountIfRecent;
+    private final Consumer<Datum> objectCounter = this::countObject;
     private long bytes;
 
     public Footprint() {}
@@ -33,7 +36,7 @@ public final class Footprint {
 
     /** What a table needs for each row, beside the row. */
     static long slotBytes(TableSchema table) {
-        return (1L + table.indexes().size()) * SLOT_BYTES;
+        return PLACE_BYTES + (1L + table.indexes().size()) * SLOT_BYTES;
     }
 
     /** The size of one more row, without the values that it shares with those measured before. */
@@ -50,14 +53,15 @@ public final class Footprint {
 
     private void count(Row row) {
         bytes += row.ownBytes();
-        for (int i = 0; i < row.columnCount(); i++) {
-            Datum datum = row.get(i);
-            if (datum instanceof Atom atom) {
-                bytes += isRecent(atom) ? 0 : atom.footprintBytes();
-            } else if (datum instanceof AtomSet || !isRecent(datum)) {
-                bytes += datum.footprintBytes();
-                datum.forEachAtom(atomCounter);
-            }
+        row.forEachObject(objectCounter);
+    }
+
+    private void countObject(Datum datum) {
+        if (datum instanceof Atom atom) {
+            bytes += isRecent(atom) ? 0 : atom.footprintBytes();
+        } else if (datum instanceof AtomSet || !isRecent(datum)) {
+            bytes += datum.footprintBytes();
+            datum.forEachAtom(atomCounter);
         }
     }
 
@@ -84,13 +88,28 @@ public final class Footprint {
         } else if (after == null) {
             difference.add(before.footprintBytes(), 0, before.atomCount());
         } else {
-            difference.add(before.ownBytes(), after.ownBytes(), 0);
-            for (int i = 0; i < after.columnCount(); i++) {
-                if (after.differsIn(i, before)) {
-                    difference.add(before.get(i), after.get(i));
-                }
+            addModification(difference, before, after);
+        }
+    }
+
+    private static void addModification(DatumVersions.Difference difference, Row before, Row after) {
+        long removedBytes = before.ownBytes();
+        long addedBytes = after.ownBytes();
+        DatumVersions.Difference unpacked = new DatumVersions.Difference();
+        for (int i = after.columnCount() - 1; i >= 0; i--) {
+            if (!after.differsIn(i, before)) {
+                continue;
+            }
+            if (before.object(i) != null && after.object(i) != null) {
+                difference.add(before.get(i), after.get(i));
+            } else {
+                unpacked.add(before.get(i), after.get(i));
+                removedBytes += before.objectBytes(i);
+                addedBytes += after.objectBytes(i);
             }
         }
+        // A value that only takes another form adds no data. A full database must still accept such a write.
+        difference.add(removedBytes, unpacked.addedBytes() > unpacked.removedBytes() ? addedBytes : Math.min(addedBytes, removedBytes), unpacked.atomCount());
     }
 
     /** The memory that the earlier versions of changed rows take. */
@@ -122,7 +141,7 @@ public final class Footprint {
                 Row counterpart = others == null ? null : others[i];
                 difference.add(Integer.BYTES, 0, 0);
                 if (rows[i] != null && rows[i] != counterpart) {
-                    add(difference, rows[i], counterpart != null && counterpart.uuid() == rows[i].uuid() ? counterpart : null);
+                    add(difference, rows[i], counterpart != null && counterpart.isVersionOf(rows[i]) ? counterpart : null);
                 }
             }
         }

@@ -132,27 +132,27 @@ public final class Predecessor {
         private final TableSnapshot rows;
         private final TableSchema next;
         private final SlotIndex byUuid = new SlotIndex();
-        /** For each new column the old one of the same name, or null. */
-        private final ColumnSchema[] namesakes;
+        /** For each new column the index of the old one of the same name, or -1. */
+        private final int[] namesakes;
         private final boolean[] hasSameType;
         private final boolean hasSameColumns;
 
         OldTable(TableSnapshot rows, TableSchema next) {
             this.rows = rows;
             this.next = next;
-            this.namesakes = new ColumnSchema[next.columns().size()];
+            this.namesakes = new int[next.columns().size()];
             this.hasSameType = new boolean[namesakes.length];
             boolean isSame = namesakes.length == rows.schema().columns().size();
             for (ColumnSchema column : next.columns()) {
                 ColumnSchema namesake = rows.schema().column(column.name());
-                namesakes[column.index()] = namesake;
+                namesakes[column.index()] = namesake == null ? -1 : namesake.index();
                 hasSameType[column.index()] = namesake != null && namesake.type().equals(column.type());
                 isSame &= hasSameType[column.index()] && namesake.index() == column.index();
             }
             this.hasSameColumns = isSame;
             for (int slot = 0; slot < rows.pageCount() << Table.PAGE_BITS; slot++) {
                 if (row(slot) != null) {
-                    byUuid.add(row(slot).uuid().hashCode(), slot);
+                    byUuid.add(row(slot).uuidHash(), slot);
                 }
             }
         }
@@ -163,17 +163,17 @@ public final class Predecessor {
 
         /** The old version of a new row, with the columns of the new table; or null. */
         Row find(Row row) {
-            int slot = byUuid.find(row.uuid().hashCode(), candidate -> row(candidate).uuid().equals(row.uuid()));
+            int slot = byUuid.find(row.uuidHash(), candidate -> row(candidate).isVersionOf(row));
             return slot < 0 ? null : hasSameColumns ? row(slot) : rearranged(row(slot), row);
         }
 
         private Row rearranged(Row found, Row row) {
             Datum[] columns = new Datum[namesakes.length];
             for (int i = 0; i < columns.length; i++) {
-                Datum value = namesakes[i] == null ? null : found.get(namesakes[i]);
-                columns[i] = hasSameType[i] || row.get(i).equals(value) ? value : next.columns().get(i).defaultDatum();
+                boolean isKept = hasSameType[i] || namesakes[i] >= 0 && row.holds(i, found.get(namesakes[i]));
+                columns[i] = isKept ? null : next.columns().get(i).defaultDatum();
             }
-            return new Row(found.uuid(), row.versionHigh(), row.versionLow(), columns);
+            return found.rearranged(row.versionLow(), columns, namesakes);
         }
     }
 }

@@ -258,7 +258,7 @@ final class ReferenceIntegrity {
         if (after.size() < column.column().type().min()) {
             throw emptied(table, slot, column.column(), row, missing);
         }
-        Datum[] columns = row.copyColumns();
+        Datum[] columns = new Datum[row.columnCount()];
         columns[index] = after;
         transaction.modify(table, slot, columns);
         for (ReferenceColumn strong : table.strongColumns()) {
@@ -342,11 +342,11 @@ final class ReferenceIntegrity {
     private static void forEachDifference(RowEdit edit, ReferenceColumn[] columns, Row before, Row after, Visitor visitor) {
         for (ReferenceColumn column : columns) {
             int index = column.column().index();
-            Datum then = before == null ? null : before.get(index);
-            Datum now = after == null ? null : after.get(index);
-            if (then == now) {
+            if (before != null && after != null ? !after.differsIn(index, before) : before == after || (before == null ? after : before).size(index) == 0) {
                 continue;
             }
+            Datum then = before == null ? null : before.get(index);
+            Datum now = after == null ? null : after.get(index);
             UuidAtom self = (before == null ? after : before).uuid();
             if (column.column().type().isMap()) {
                 visitMap(edit, column, (AtomMap) then, self, visitor, false);

@@ -1,115 +1,175 @@
 package dev.understudy.data.engine;
 
+import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
-import dev.understudy.data.value.Atom;
+import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
-import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 
 /** One version of one row. Its contents never change, and any thread may read them. */
-public final class Row {
-    private final UuidAtom uuid;
-    private final long versionHigh;
-    private final long versionLow;
-    /** Null once a conversion has moved them to {@link #former}, which may happen while another thread reads. So each method reads this field once. */
-    private Datum[] columns;
-    /** Takes no memory of its own: it fills the padding of the object. */
-    private FormerPage former;
+public final class Row extends PackedValues {
+    private final long uuidHigh;
+    private final long uuidLow;
+    /** The lower half of {@code _version}. Its 62 random bits are enough to tell the versions of one row apart. */
+    private final long version;
 
-    /** @param columns the contents by column index; taken over */
-    public Row(UuidAtom uuid, long versionHigh, long versionLow, Datum[] columns) {
-        this.uuid = uuid;
-        this.versionHigh = versionHigh;
-        this.versionLow = versionLow;
-        this.columns = columns;
+    /** @param columns the contents by column index; only read */
+    public Row(UuidAtom uuid, long version, Datum[] columns) {
+        this(uuid.high(), uuid.low(), version, Packer.pack(columns));
     }
 
+    private Row(long uuidHigh, long uuidLow, long version, Packer packer) {
+        super(packer);
+        this.uuidHigh = uuidHigh;
+        this.uuidLow = uuidLow;
+        this.version = version;
+    }
+
+    private Row(Row same, long version) {
+        super(same);
+        this.uuidHigh = same.uuidHigh;
+        this.uuidLow = same.uuidLow;
+        this.version = version;
+    }
+
+    /** A new object on each call. */
     public UuidAtom uuid() {
-        return uuid;
+        return UuidAtom.of(uuidHigh, uuidLow);
+    }
+
+    public long uuidHigh() {
+        return uuidHigh;
+    }
+
+    public long uuidLow() {
+        return uuidLow;
+    }
+
+    public boolean hasUuid(UuidAtom uuid) {
+        return uuid.high() == uuidHigh && uuid.low() == uuidLow;
+    }
+
+    boolean isVersionOf(Row other) {
+        return other.uuidHigh == uuidHigh && other.uuidLow == uuidLow;
+    }
+
+    /** The hash code of {@link #uuid}. */
+    public int uuidHash() {
+        return UuidAtom.hash(uuidHigh, uuidLow);
+    }
+
+    public long versionHigh() {
+        UuidSource derived = () -> (version ^ uuidHigh ^ uuidLow) * 0x9E3779B97F4A7C15L;
+        return derived.nextHigh();
+    }
+
+    public long versionLow() {
+        return version;
     }
 
     /** The contents of a column, which may be "_uuid" or "_version". */
     public Datum get(ColumnSchema column) {
         return switch (column.index()) {
-            case ColumnSchema.UUID_INDEX -> uuid;
-            case ColumnSchema.VERSION_INDEX -> UuidAtom.of(versionHigh, versionLow);
+            case ColumnSchema.UUID_INDEX -> uuid();
+            case ColumnSchema.VERSION_INDEX -> UuidAtom.of(versionHigh(), version);
             default -> get(column.index());
         };
     }
 
-    /** The contents of the column with an index from 0. */
-    public Datum get(int columnIndex) {
-        Datum[] own = columns;
-        return own != null ? own[columnIndex] : former().value(uuid, columnIndex);
-    }
-
-    /** Must not be changed. */
-    private Datum[] columns() {
-        Datum[] own = columns;
-        return own != null ? own : former().columns(uuid);
-    }
-
-    private FormerPage former() {
-        VarHandle.acquireFence();
-        return former;
-    }
-
-    /** Frees the array of this row, unless its converted version shares it. The history and any snapshot may keep the row itself for long. */
-    void moveTo(FormerPage page, Row converted) {
-        if (columns != converted.columns) {
-            former = page;
-            VarHandle.releaseFence();
-            columns = null;
+    /** Writes a column, which may be "_uuid" or "_version", as a member of an object. */
+    public void write(JsonWriter writer, ColumnSchema column, boolean isExact) {
+        writer.name(column.encodedName());
+        switch (column.index()) {
+            case ColumnSchema.UUID_INDEX -> DatumWriter.writeUuid(writer, uuidHigh, uuidLow);
+            case ColumnSchema.VERSION_INDEX -> DatumWriter.writeUuid(writer, versionHigh(), version);
+            default -> write(writer, column.index(), isExact);
         }
     }
 
-    public int columnCount() {
-        return columns().length;
+    /** Whether a column, which may be "_uuid" or "_version", equals a value. */
+    public boolean holds(ColumnSchema column, Datum value) {
+        return switch (column.index()) {
+            case ColumnSchema.UUID_INDEX -> hasUuid((UuidAtom) value);
+            case ColumnSchema.VERSION_INDEX -> get(column).equals(value);
+            default -> holds(column.index(), value);
+        };
     }
 
-    public long versionHigh() {
-        return versionHigh;
+    public boolean isDefault(ColumnSchema column) {
+        return holds(column, column.defaultDatum());
     }
 
-    public long versionLow() {
-        return versionLow;
+    /** Orders rows by a column, which may be "_uuid" or "_version". */
+    int compare(ColumnSchema column, Row other) {
+        return column.index() < 0 ? get(column).compareTo(other.get(column)) : compare(column.index(), other);
+    }
+
+    /** Whether another row has an equal value in a column, which may be "_uuid" or "_version". */
+    boolean isEqualIn(ColumnSchema column, Row other) {
+        Datum object = column.index() < 0 ? get(column) : object(column.index());
+        return object != null ? other.holds(column, object) : !differsIn(column.index(), other);
     }
 
     /** Another version with the same contents. */
-    Row withVersion(long newHigh, long newLow) {
-        return new Row(uuid, newHigh, newLow, columns());
+    public Row withVersion(long newVersion) {
+        return new Row(this, newVersion);
     }
 
-    /** This version with its values shared with those of an earlier one, as by {@link DatumVersions#share}; itself if they are already. */
+    /** This version with other contents. The values are by column index, and null for a column that stays. They are only read. */
+    public Row with(Datum[] values) {
+        Datum[] changed = values;
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] != null && holds(i, values[i])) {
+                changed = changed == values ? values.clone() : changed;
+                changed[i] = null;
+            }
+        }
+        return rearranged(version, changed, null);
+    }
+
+    /**
+     * This row with other columns.
+     *
+     * @param values null where a column of this row is copied
+     * @param indexes for each value, the index of that column; null if they are the same
+     */
+    Row rearranged(long newVersion, Datum[] values, int[] indexes) {
+        return new Row(uuidHigh, uuidLow, newVersion, repack(values, indexes));
+    }
+
+    /** This version with its objects shared with those of an earlier one, as by {@link DatumVersions#share}; itself if they are already. */
     Row sharedWith(Row earlier) {
-        Datum[] own = columns();
-        Datum[] shared = own;
-        for (int i = 0; i < own.length; i++) {
-            Datum datum = differsIn(i, earlier) ? DatumVersions.share(earlier.get(i), own[i]) : own[i];
-            if (datum != own[i]) {
-                shared = shared == own ? own.clone() : shared;
+        Datum[] shared = null;
+        for (int i = columnCount() - 1; i >= 0; i--) {
+            Datum own = object(i);
+            Datum before = own == null ? null : earlier.object(i);
+            Datum datum = before == null || before == own ? own : DatumVersions.share(before, own);
+            if (datum != own) {
+                shared = shared == null ? new Datum[columnCount()] : shared;
                 shared[i] = datum;
             }
         }
-        return shared == own ? this : new Row(uuid, versionHigh, versionLow, shared);
+        return shared == null ? this : rearranged(version, shared, null);
     }
 
-    /** A copy of the contents by column index, for making another version of this row. */
+    /** All contents by column index, as objects. */
     public Datum[] copyColumns() {
-        return columns().clone();
+        Datum[] columns = new Datum[columnCount()];
+        Arrays.setAll(columns, this::get);
+        return columns;
     }
 
-    /** Whether a column holds other contents in another version of this row between whose two a transaction lies. */
+    /** Whether a column has other contents in another version of this row. A large set or map that changed and changed back counts as different. */
     public boolean differsIn(int columnIndex, Row other) {
-        return get(columnIndex) != other.get(columnIndex);
+        return !isSame(columnIndex, other, columnIndex);
     }
 
-    /** Whether all columns hold the same objects as in another version of this row. */
+    /** Whether no column {@link #differsIn differs} in another version of this row. */
     boolean sameContents(Row other) {
-        Datum[] own = columns();
-        for (int i = 0; i < own.length; i++) {
-            if (own[i] != other.get(i)) {
+        for (int i = columnCount() - 1; i >= 0; i--) {
+            if (differsIn(i, other)) {
                 return false;
             }
         }
@@ -118,25 +178,11 @@ public final class Row {
 
     /** How many atoms the columns hold, with {@code _uuid} and {@code _version}. */
     public int atomCount() {
-        int atoms = 2;
-        for (Datum datum : columns()) {
-            // Nearly all are single atoms; asking them would be a call through an interface.
-            atoms += datum instanceof Atom ? 1 : datum.atomCount();
-        }
-        return atoms;
+        return 2 + valueAtomCount();
     }
 
-    /** The heap that this takes without its values. */
+    @Override
     long ownBytes() {
-        return 40 + 32 + 20 + 4L * columnCount();
-    }
-
-    /** An estimate of the heap that this takes if it shares nothing, in bytes. */
-    public long footprintBytes() {
-        long bytes = ownBytes();
-        for (Datum datum : columns()) {
-            bytes += datum.footprintBytes();
-        }
-        return bytes;
+        return super.ownBytes() + 3 * Long.BYTES;
     }
 }

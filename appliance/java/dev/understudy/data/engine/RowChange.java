@@ -4,7 +4,6 @@ import dev.understudy.data.value.UuidAtom;
 
 /**
  * What happened to one row: inserted when {@code before} is null, deleted when {@code after} is null, else modified. Never are both null.
- * In a modified row the columns that did not change are the same objects.
  */
 public record RowChange(Row before, Row after) {
     public RowChange {

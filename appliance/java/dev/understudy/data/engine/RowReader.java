@@ -90,7 +90,7 @@ final class RowReader {
                 uuid = readOwnUuid(table.schema(), start);
                 reader.seek(end);
             }
-            rows.add(valuesOf(new Row(uuid, 0, 0, contents), columns));
+            rows.add(valuesOf(new Row(uuid, 0, contents), columns));
         }
         return rows;
     }

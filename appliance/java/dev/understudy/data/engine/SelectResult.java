@@ -2,7 +2,6 @@ package dev.understudy.data.engine;
 
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
-import dev.understudy.data.schema.DatumWriter;
 import java.util.List;
 
 /** The result of one "select": rows, which are immutable, until they are written. */
@@ -47,8 +46,7 @@ final class SelectResult {
     private void write(JsonWriter results, Row row) {
         results.beginObject();
         for (ColumnSchema column : columns) {
-            results.name(column.encodedName());
-            DatumWriter.write(results, row.get(column));
+            row.write(results, column, false);
         }
         results.endObject();
     }

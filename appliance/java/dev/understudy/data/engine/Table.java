@@ -36,7 +36,7 @@ final class Table {
     private int[] freeSlots = new int[16];
     private int freeCount;
     private int rowCount;
-    /** How many strong references from other rows each slot has. */
+    /** How many strong references from other rows each slot has. Grows on demand, because the largest tables have none. */
     private int[] strongReferences = new int[0];
     /** For each slot that the transaction has touched, the place of its edit among those of the table, from 1; else 0. */
     private int[] editNumbers = new int[0];
@@ -151,7 +151,7 @@ final class Table {
     /** The slot of the row with a UUID, or -1. */
     int slotOf(UuidAtom uuid) {
         int first = byUuid.first(uuid.hashCode());
-        return first < 0 || row(first).uuid().equals(uuid) ? first : byUuid.find(uuid.hashCode(), slot -> row(slot).uuid().equals(uuid));
+        return first < 0 || row(first).hasUuid(uuid) ? first : byUuid.find(uuid.hashCode(), slot -> row(slot).hasUuid(uuid));
     }
 
     /** Reserves a slot for a row that {@link #put} will bring. */
@@ -164,17 +164,17 @@ final class Table {
             thawDirectory(page + 1);
             pages[page] = new Row[PAGE_SIZE_ROWS];
         }
-        if (slotCount == strongReferences.length) {
-            int capacity = Math.max(64, slotCount + (slotCount >> 1));
-            strongReferences = Arrays.copyOf(strongReferences, capacity);
-            editNumbers = Arrays.copyOf(editNumbers, capacity);
+        if (slotCount == editNumbers.length) {
+            editNumbers = Arrays.copyOf(editNumbers, Math.max(64, slotCount + (slotCount >> 1)));
         }
         return slotCount++;
     }
 
     /** Gives back a slot that holds no row. */
     void release(int slot) {
-        strongReferences[slot] = 0;
+        if (slot < strongReferences.length) {
+            strongReferences[slot] = 0;
+        }
         weakReferrers.clear(slot);
         if (freeCount == freeSlots.length) {
             freeSlots = Arrays.copyOf(freeSlots, freeCount * 2);
@@ -188,11 +188,11 @@ final class Table {
         Row before = page[slot & PAGE_MASK];
         if (before == null) {
             if (row != null) {
-                byUuid.add(row.uuid().hashCode(), slot);
+                byUuid.add(row.uuidHash(), slot);
                 rowCount++;
             }
         } else if (row == null) {
-            byUuid.remove(before.uuid().hashCode(), slot);
+            byUuid.remove(before.uuidHash(), slot);
             rowCount--;
         }
         for (int i = 0; i < indexes.length; i++) {
@@ -211,7 +211,7 @@ final class Table {
     /** Adds a row to a table that is being loaded. Until {@link #indexKeys} it is found by its UUID only. */
     void load(Row row) {
         int slot = allocate();
-        byUuid.add(row.uuid().hashCode(), slot);
+        byUuid.add(row.uuidHash(), slot);
         pages[slot >>> PAGE_BITS][slot & PAGE_MASK] = row;
         rowCount++;
     }
@@ -231,7 +231,7 @@ final class Table {
 
     private static boolean differ(int[] columns, Row a, Row b) {
         for (int column : columns) {
-            if (a.get(column) != b.get(column)) {
+            if (a.differsIn(column, b)) {
                 return true;
             }
         }
@@ -254,7 +254,7 @@ final class Table {
     private int keyHash(int index, Row row) {
         int hash = 0;
         for (int column : indexColumns[index]) {
-            hash = hash * 31 + row.get(column).hashCode();
+            hash = hash * 31 + row.hash(column);
         }
         return hash;
     }
@@ -266,8 +266,8 @@ final class Table {
     }
 
     private boolean sameKey(int index, Row a, Row b) {
-        for (int column : indexColumns[index]) {
-            if (!a.get(column).equals(b.get(column))) {
+        for (ColumnSchema column : schema.indexes().get(index)) {
+            if (!a.isEqualIn(column, b)) {
                 return false;
             }
         }
@@ -297,10 +297,13 @@ final class Table {
     }
 
     int strongReferences(int slot) {
-        return strongReferences[slot];
+        return slot < strongReferences.length ? strongReferences[slot] : 0;
     }
 
     void addStrongReferences(int slot, int delta) {
+        if (slot >= strongReferences.length) {
+            strongReferences = Arrays.copyOf(strongReferences, editNumbers.length);
+        }
         strongReferences[slot] += delta;
     }
 

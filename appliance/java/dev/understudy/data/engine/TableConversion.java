@@ -28,10 +28,8 @@ final class TableConversion {
     /** As an argument of {@link #columns(int, int)}: after the last round. */
     static final int ALL_ROUNDS = Integer.MAX_VALUE;
 
-    /** The bits of a UUID that state its kind, and stay as they are in a new version. */
-    private static final long KIND_HIGH = 0xf000L;
-    private static final long KIND_LOW = 3L << 62;
-    private static final int REFERENCE_BYTES = 4;
+    /** The bits of a version that state its kind, and stay as they are. */
+    private static final long KIND_BITS = 3L << 62;
 
     private final List<TableConversion> all;
     private final Database target;
@@ -43,6 +41,10 @@ final class TableConversion {
     private final FormerPage.Mapping mapping;
     /** By old column index: the type to read a value under, or null if the type is the same or the column is dropped. */
     private final ColumnType[] newTypes;
+    /** By new column index: the old one, if there is one. */
+    private final int[] oldIndexes;
+    /** By new column index: the default of a new column, else null. */
+    private final Datum[] defaults;
     private final BitSet collected = new BitSet();
     /** The rows that weak references name but the result lacks, with the round of {@link ConversionCheck} that found each. */
     private final Map<UuidAtom, Integer> missing = new HashMap<>();
@@ -57,12 +59,18 @@ final class TableConversion {
         List<ColumnSchema> columns = rows == null ? List.of() : from.columns();
         int[] newIndexes = new int[columns.size()];
         this.newTypes = new ColumnType[columns.size()];
+        this.oldIndexes = new int[to.columns().size()];
+        this.defaults = table.defaults();
         for (ColumnSchema column : columns) {
             ColumnSchema next = to.column(column.name());
             newIndexes[column.index()] = next == null ? FormerPage.DROPPED : next.index();
             newTypes[column.index()] = next == null || next.type().equals(column.type()) ? null : next.type();
+            if (next != null) {
+                oldIndexes[next.index()] = column.index();
+                defaults[next.index()] = null;
+            }
         }
-        this.mapping = new FormerPage.Mapping(newIndexes, target.uuids().nextLong() & ~KIND_HIGH, target.uuids().nextLong() & ~KIND_LOW | 1);
+        this.mapping = new FormerPage.Mapping(newIndexes, target.uuids().nextLong() & ~KIND_BITS | 1);
     }
 
     /** One for each table of the empty database {@code target}, by index. */
@@ -115,16 +123,18 @@ final class TableConversion {
     }
 
     /**
-     * The new contents of a row, without the weak references that the rounds up to this one have dropped.
+     * The new contents of a row, without the weak references that the rounds up to this one have dropped. Null for a column that has no references, and
+     * keeps its type.
      *
      * @throws OvsdbException when a value does not fit its new type
      */
     Datum[] columns(int slot, int round) {
         Row row = row(slot);
-        Datum[] columns = table.defaults();
+        Datum[] columns = defaults.clone();
         for (int i = 0; i < newTypes.length; i++) {
-            if (mapping.newIndexes()[i] != FormerPage.DROPPED) {
-                columns[mapping.newIndexes()[i]] = newTypes[i] == null ? row.get(i) : retyped(row.get(i), from.columns().get(i).type(), newTypes[i]);
+            ColumnType type = from.columns().get(i).type();
+            if (newTypes[i] != null || mapping.newIndexes()[i] != FormerPage.DROPPED && type.hasReferences()) {
+                columns[mapping.newIndexes()[i]] = newTypes[i] == null ? row.get(i) : retyped(row.get(i), type, newTypes[i]);
             }
         }
         for (ReferenceColumn weak : table.weakColumns()) {
@@ -186,17 +196,21 @@ final class TableConversion {
         return kept.size() == value.size() ? value : AtomSet.ofSorted(kept.toArray(Atom[]::new), kept.size());
     }
 
-    /** How much more memory the new contents of a row take while its {@link FormerPage} lasts. An upper bound. */
-    long growthBytes(int slot, Datum[] columns) {
-        Row row = row(slot);
-        long bytes = REFERENCE_BYTES * (1L + columns.length - newTypes.length);
-        for (int i = 0; i < newTypes.length; i++) {
-            int index = mapping.newIndexes()[i];
-            if (index == FormerPage.DROPPED || columns[index] != row.get(i)) {
-                bytes += REFERENCE_BYTES + (index == FormerPage.DROPPED ? 0 : columns[index].footprintBytes());
+    /**
+     * How much more memory the converted rows take while their {@link FormerPage}s last. An upper bound.
+     *
+     * @throws OvsdbException when a value does not fit its new type
+     */
+    long growthBytes() {
+        long bytes = 0;
+        for (int page = 0; page < pages.length; page++) {
+            Row[] rows = convertedPage(page);
+            bytes += new FormerPage(mapping, pages[page], rows).footprintBytes();
+            for (int i = 0; i < rows.length; i++) {
+                bytes -= rows[i] == null ? Integer.BYTES : pages[page][i].footprintBytes();
             }
         }
-        return bytes;
+        return Math.max(0, bytes);
     }
 
     /** The new version of the row in a slot, or null. */
@@ -205,8 +219,14 @@ final class TableConversion {
         if (row == null) {
             return null;
         }
-        Row now = new Row(row.uuid(), row.versionHigh() ^ mapping.maskHigh(), row.versionLow() ^ mapping.maskLow(), columns(slot, ALL_ROUNDS));
-        return now.columnCount() == row.columnCount() && now.sameContents(row) ? row.withVersion(now.versionHigh(), now.versionLow()) : now;
+        Datum[] columns = columns(slot, ALL_ROUNDS);
+        boolean isSame = columns.length == newTypes.length;
+        for (int i = 0; i < columns.length; i++) {
+            columns[i] = defaults[i] == null && columns[i] != null && row.holds(oldIndexes[i], columns[i]) ? null : columns[i];
+            isSame &= columns[i] == null && oldIndexes[i] == i;
+        }
+        long version = row.versionLow() ^ mapping.versionMask();
+        return isSame ? row.withVersion(version) : row.rearranged(version, columns, oldIndexes);
     }
 
     private Row[] convertedPage(int page) {

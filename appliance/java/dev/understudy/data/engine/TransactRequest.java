@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class TransactRequest {
     /** What a changed row takes beside its values, until its record is written. */
-    private static final int CHANGED_ROW_BYTES = 300;
+    static final int CHANGED_ROW_BYTES = 300;
     /** How often a text exists at once, in a growing buffer and on its way from there. */
     private static final int TEXT_COPIES = 4;
     /** A part of the results ends with the operation that takes it past this much work, so that other clients get their turn. */
@@ -405,7 +405,7 @@ public final class TransactRequest {
 
     private static int compare(Row a, Row b, List<ColumnSchema> columns) {
         for (ColumnSchema column : columns) {
-            int order = a.get(column).compareTo(b.get(column));
+            int order = a.compare(column, b);
             if (order != 0) {
                 return order;
             }
@@ -444,12 +444,7 @@ public final class TransactRequest {
         checkUpdate(table, columns, false);
         chargeChanges(valueBytes);
         for (int i = 0; i < finder.count(); i++) {
-            int slot = finder.slot(i);
-            Datum[] contents = table.row(slot).copyColumns();
-            for (ColumnSchema column : columns) {
-                contents[column.index()] = values[column.index()];
-            }
-            modify(table, slot, contents, columns);
+            modify(table, finder.slot(i), values, columns);
         }
         writeCount(finder.count());
     }
@@ -457,6 +452,7 @@ public final class TransactRequest {
     /** The record also lists the elements that leave a set or a map, which the request does not. */
     private void modify(Table table, int slot, Datum[] contents, List<ColumnSchema> columns) {
         Row before = table.row(slot);
+        charge(before.arrayBytes());
         transaction.revise(table, slot, contents);
         for (ColumnSchema column : columns) {
             if (column.type().isComposite()) {
@@ -495,10 +491,10 @@ public final class TransactRequest {
         chargeChanges(valueBytes);
         for (int i = 0; i < finder.count(); i++) {
             int slot = finder.slot(i);
-            Datum[] contents = table.row(slot).copyColumns();
+            Datum[] contents = new Datum[table.schema().columns().size()];
             for (Mutation mutation : mutations) {
                 int column = mutation.column().index();
-                contents[column] = apply(mutation, contents[column]);
+                contents[column] = apply(mutation, contents[column] != null ? contents[column] : table.row(slot).get(column));
             }
             modify(table, slot, contents, columns);
         }

@@ -4,7 +4,6 @@ import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
-import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,7 +119,7 @@ public final class Transaction {
     /**
      * Inserts a row.
      *
-     * @param columns the contents by column index; taken over
+     * @param columns the contents by column index
      * @throws OvsdbException "duplicate uuid" when the table has a row with this UUID or had one when the transaction began
      */
     public void insert(TableSchema tableSchema, UuidAtom uuid, Datum[] columns) {
@@ -138,13 +137,13 @@ public final class Transaction {
     void insert(Table table, UuidAtom uuid, Datum[] columns) {
         int slot = table.allocate();
         edits(table).add(new RowEdit(table, slot, null));
-        table.put(slot, new Row(uuid, database.uuids().nextHigh(), database.uuids().nextLow(), columns));
+        table.put(slot, new Row(uuid, database.uuids().nextLow(), columns));
     }
 
     /**
      * Gives a row other contents. It gets another version only when the transaction is committed.
      *
-     * @param columns the contents by column index; taken over
+     * @param columns the contents by column index, or null for a column that stays
      * @throws OvsdbException "consistency violation" when there is no such row
      */
     public void modify(TableSchema tableSchema, UuidAtom uuid, Datum[] columns) {
@@ -154,31 +153,27 @@ public final class Transaction {
 
     void modify(Table table, int slot, Datum[] columns) {
         RowEdit edit = edit(table, slot);
-        Row reference = edit.before != null ? edit.before : table.row(slot);
-        for (int i = 0; i < columns.length; i++) {
-            Datum before = reference.get(i);
-            if (columns[i] != before) {
-                columns[i] = DatumVersions.share(before, columns[i]);
-            }
-        }
-        put(edit, columns);
+        Row now = edit.after();
+        // The arrays of the new version may be larger than the allowance for a row.
+        allowedRows -= now.arrayBytes() / TransactRequest.CHANGED_ROW_BYTES;
+        put(edit, now.with(columns).sharedWith(edit.before != null ? edit.before : now), columns);
     }
 
     /** As {@link #modify}, for a row that may change many times: it is compared with its old version only once, by the commit. */
     void revise(Table table, int slot, Datum[] columns) {
         RowEdit edit = edit(table, slot);
         edit.isUnshared = edit.before != null;
-        put(edit, columns);
+        put(edit, edit.after().with(columns), columns);
     }
 
-    private void put(RowEdit edit, Datum[] columns) {
+    private void put(RowEdit edit, Row next, Datum[] columns) {
         Row now = edit.after();
         long steps = Effort.ROW_STEPS;
         for (int i = 0; i < columns.length; i++) {
-            steps += columns[i] == now.get(i) ? 0 : Math.abs(columns[i].size() - now.get(i).size());
+            steps += columns[i] == null ? 0 : Math.abs(columns[i].size() - now.size(i));
         }
         effort.spend(steps);
-        edit.table.put(edit.slot, new Row(now.uuid(), now.versionHigh(), now.versionLow(), columns));
+        edit.table.put(edit.slot, next);
     }
 
     /** Makes the revised rows share what they have in common with their old versions. The checks of a commit rely on that. */
@@ -311,7 +306,7 @@ public final class Transaction {
 
     private static boolean keyChanged(Table table, int index, Row before, Row after) {
         for (int column : table.indexColumns(index)) {
-            if (before.get(column) != after.get(column)) {
+            if (after.differsIn(column, before)) {
                 return true;
             }
         }
@@ -330,7 +325,7 @@ public final class Transaction {
                     edit.table.put(edit.slot, edit.before);
                 } else if (edit.before != null || after != null) {
                     if (edit.before != null && after != null && !restoring) {
-                        after = after.withVersion(database.uuids().nextHigh(), database.uuids().nextLow());
+                        after = after.withVersion(database.uuids().nextLow());
                         edit.table.put(edit.slot, after);
                     }
                     rows.add(new RowChange(edit.before, after));

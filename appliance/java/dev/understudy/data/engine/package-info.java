@@ -9,8 +9,8 @@
  * the database, and may be read by any thread while the writer goes on.
  *
  * <p>Invariants between transactions: every strong reference points to a row; every weak reference too; every row of a table that is
- * not a root is strongly referenced; no two rows agree in all columns of an index; a column that a transaction did not change is the same
- * object before and after, so that whoever asks what changed need compare references only.
+ * not a root is strongly referenced; no two rows agree in all columns of an index; a large set or map that a transaction did not change is the same
+ * object before and after, so that finding the changed columns costs little.
  *
  * <p>The same calls give the same results: time, randomness and locks reach this package as arguments. It knows no sockets, files or threads.
  */

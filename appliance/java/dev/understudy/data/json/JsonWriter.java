@@ -125,19 +125,28 @@ public final class JsonWriter {
      * @param plain that no byte of it needs an escape, if the caller knows that; false when it does not know
      */
     public JsonWriter utf8(byte[] string, boolean plain) {
+        return utf8(string, 0, string.length, plain);
+    }
+
+    /** The same for the string of {@code text[from, to)}. */
+    public JsonWriter utf8(byte[] text, int from, int to, boolean plain) {
         separate();
-        return quoted(string, plain);
+        return quoted(text, from, to, plain);
     }
 
     /** Appends a string given as UTF-8, with quotes around it, with no regard to commas. */
     public JsonWriter quoted(byte[] string, boolean plain) {
-        reserve(string.length + 2);
+        return quoted(string, 0, string.length, plain);
+    }
+
+    private JsonWriter quoted(byte[] text, int from, int to, boolean plain) {
+        reserve(to - from + 2);
         buffer[length++] = '"';
         if (plain) {
-            System.arraycopy(string, 0, buffer, length, string.length);
-            length += string.length;
+            System.arraycopy(text, from, buffer, length, to - from);
+            length += to - from;
         } else {
-            escape(string);
+            escape(text, from, to);
         }
         return put('"');
     }
@@ -300,9 +309,7 @@ public final class JsonWriter {
         }
     }
 
-    private void escape(byte[] string) {
-        int from = 0;
-        int to = string.length;
+    private void escape(byte[] string, int from, int to) {
         while (from < to) {
             int special = Utf8.plainUntil(string, from, to);
             append(string, from, special - from);

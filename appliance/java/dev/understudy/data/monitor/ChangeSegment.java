@@ -46,7 +46,7 @@ final class ChangeSegment {
                     return null;
                 }
                 places = build(changes, extractor);
-                account.add(Use.CACHES, (places.size() - keys) * RowIndex.KEY_BYTES);
+                account.add(Use.CACHES, places.keySet().stream().mapToLong(RowIndex::keyBytes).sum() - keys * RowIndex.KEY_BYTES);
             }
             return places;
         }

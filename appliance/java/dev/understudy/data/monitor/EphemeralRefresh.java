@@ -96,8 +96,8 @@ final class EphemeralRefresh {
             }
             return;
         }
-        Datum[] before = known.copyColumns();
-        Datum[] between = row.copyColumns();
+        Datum[] before = new Datum[row.columnCount()];
+        Datum[] between = new Datum[before.length];
         for (ColumnSchema column : columns) {
             if (isStatus(column)) {
                 before[column.index()] = AtomMap.EMPTY;
@@ -106,8 +106,8 @@ final class EphemeralRefresh {
                 before[column.index()] = UNKNOWN;
             }
         }
-        Row blank = new Row(row.uuid(), row.versionHigh(), row.versionLow(), between);
-        first.put(new RowChange(new Row(row.uuid(), ~row.versionHigh(), row.versionLow(), before), blank));
+        Row blank = row.with(between);
+        first.put(new RowChange(known.with(before).withVersion(row.versionLow() ^ 1), blank));
         if (columns.stream().anyMatch(EphemeralRefresh::isStatus)) {
             second.put(new RowChange(blank, row));
         }

@@ -24,7 +24,7 @@ record EphemeralTag(int salt, boolean isOpaque) {
         EphemeralTag tag = before;
         Row row = change.after();
         for (ColumnSchema column : table.ephemeralColumns()) {
-            if (change.isInsert() ? !row.get(column).equals(column.defaultDatum()) : change.isModify() && row.differsIn(column.index(), change.before())) {
+            if (change.isInsert() ? !row.isDefault(column) : change.isModify() && row.differsIn(column.index(), change.before())) {
                 tag = after(tag, new EphemeralTag((int) row.versionLow() | 1, !EphemeralRefresh.canOverwrite(column, row.get(column))));
             }
         }

@@ -35,6 +35,9 @@ final class RowIndex {
     private PinnedSnapshots.Pin pin;
     /** How often rows occur in the index. */
     private long rowCount;
+    /** What the keys take in the index, and among the edits of an update. A key may be a copy of a packed value. */
+    private long keysBytes;
+    private long editedKeysBytes;
     private long reservedBytes;
 
     /** Rows with one key, in the order of their slots in the table. A chunk never changes, so its array identifies its text in the {@link DumpCache}. */
@@ -92,23 +95,39 @@ final class RowIndex {
                 return false;
             }
         }
-        edits.forEach((key, ofKey) -> chunks.compute(key, (same, present) -> apply(present == null ? new Chunk[] {EMPTY} : present, ofKey)));
+        edits.forEach((key, ofKey) -> chunks.compute(key, (same, present) -> {
+            Chunk[] rows = apply(present == null ? new Chunk[] {EMPTY} : present, ofKey);
+            keysBytes += ((rows == null ? 0 : 1) - (present == null ? 0 : 1)) * keyBytes(key);
+            return rows;
+        }));
+        editedKeysBytes = 0;
         indexed = table;
         if (pin != null) {
             pin.release();
         }
         pin = snapshots.pin(List.of(table), account, Use.CACHES);
-        long unusedBytes = Math.max(0, reservedBytes - (long) chunks.size() * KEY_BYTES - rowCount * ROW_BYTES);
+        long unusedBytes = Math.max(0, reservedBytes - keysBytes - rowCount * ROW_BYTES);
         reservedBytes -= unusedBytes;
         account.add(Use.CACHES, -unusedBytes);
         return chunks.size() <= KEYS_LIMIT;
     }
 
-    /** Reserves memory for the index and for the edits of this many keys. */
-    private boolean reserve(long editedKeys) {
-        long missingBytes = (chunks.size() + 2 * editedKeys) * KEY_BYTES + 2 * rowCount * ROW_BYTES - reservedBytes;
+    static long keyBytes(Datum key) {
+        return KEY_BYTES + key.footprintBytes();
+    }
+
+    private Edits editsOf(Datum key, Map<Datum, Edits> edits) {
+        return edits.computeIfAbsent(key, _ -> {
+            editedKeysBytes += keyBytes(key);
+            return new Edits();
+        });
+    }
+
+    /** Reserves memory for the index, and for the edits so far and those of some more keys. */
+    private boolean reserve(int editedKeys, long moreKeys) {
+        long missingBytes = keysBytes + 2 * (editedKeysBytes + moreKeys * KEY_BYTES) + 2 * rowCount * ROW_BYTES - reservedBytes;
         reservedBytes += Math.max(0, missingBytes);
-        return editedKeys <= KEYS_LIMIT && (missingBytes <= 0 || account.tryCache(missingBytes));
+        return editedKeys + moreKeys <= KEYS_LIMIT && (missingBytes <= 0 || account.tryCache(missingBytes));
     }
 
     /** Returns false if the index would be too large. */
@@ -122,14 +141,14 @@ final class RowIndex {
                 continue;
             }
             rowCount += extractor.keyCount(is) - extractor.keyCount(was);
-            if (!reserve((long) edits.size() + extractor.keyCount(is) + extractor.keyCount(was))) {
+            if (!reserve(edits.size(), (long) extractor.keyCount(is) + extractor.keyCount(was))) {
                 return false;
             }
             if (was != null) {
-                extractor.forEachKey(was, key -> edits.computeIfAbsent(key, any -> new Edits()).set(slot, null));
+                extractor.forEachKey(was, key -> editsOf(key, edits).set(slot, null));
             }
             if (is != null) {
-                extractor.forEachKey(is, key -> edits.computeIfAbsent(key, any -> new Edits()).set(slot, is));
+                extractor.forEachKey(is, key -> editsOf(key, edits).set(slot, is));
             }
         }
         return true;

@@ -50,7 +50,7 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
     }
 
     private void writeWhole(JsonWriter writer, Row row, MonitorSelect select, byte[] name) {
-        writer.uuidName(row.uuid().high(), row.uuid().low()).put('{');
+        writer.uuidName(row.uuidHigh(), row.uuidLow()).put('{');
         switch (format) {
             case OLD_AND_NEW -> {
                 writer.name(NEW);
@@ -59,10 +59,8 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
             case DIFFERENCES, EXACT_DIFFERENCES -> {
                 writer.name(name).put('{');
                 for (ColumnSchema column : watched.columns(select)) {
-                    Datum datum = row.get(column);
-                    Datum none = column.defaultDatum();
-                    if (datum != none && !datum.equals(none)) {
-                        write(writer, column, datum);
+                    if (!row.isDefault(column)) {
+                        row.write(writer, column, isExact());
                     }
                 }
                 writer.endObject();
@@ -74,13 +72,13 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
     private void writeColumns(JsonWriter writer, Row row, MonitorSelect select) {
         writer.put('{');
         for (ColumnSchema column : watched.columns(select)) {
-            write(writer, column, row.get(column));
+            row.write(writer, column, isExact());
         }
         writer.endObject();
     }
 
     private void writeDelete(JsonWriter writer, Row row) {
-        writer.uuidName(row.uuid().high(), row.uuid().low());
+        writer.uuidName(row.uuidHigh(), row.uuidLow());
         switch (format) {
             case OLD_AND_NEW -> {
                 writer.put('{').name(OLD);
@@ -93,12 +91,12 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
 
     private void writeModify(JsonWriter writer, Row before, Row after) {
         int start = writer.length();
-        writer.uuidName(after.uuid().high(), after.uuid().low()).put('{');
+        writer.uuidName(after.uuidHigh(), after.uuidLow()).put('{');
         writer.name(format != UpdateFormat.OLD_AND_NEW ? MODIFY : OLD).put('{');
         boolean changed = false;
         for (ColumnSchema column : watched.columns(MonitorSelect.MODIFY)) {
             if (Commit.differ(column, before, after)) {
-                changed |= writeDifference(writer, column, before.get(column), after.get(column));
+                changed |= writeDifference(writer, column, before, after);
             }
         }
         if (!changed) {
@@ -113,29 +111,22 @@ record RowWriter(WatchedTable watched, UpdateFormat format) {
         writer.endObject();
     }
 
-    /** Writes how a column differs, unless it became what it was: then it is another object with the same value. */
-    private boolean writeDifference(JsonWriter writer, ColumnSchema column, Datum before, Datum after) {
+    /** Writes how a column differs, unless it is a large one that became what it was: then it is another object with the same value. */
+    private boolean writeDifference(JsonWriter writer, ColumnSchema column, Row before, Row after) {
         if (format != UpdateFormat.OLD_AND_NEW && column.type().isComposite()) {
-            Datum difference = column.type().difference(before, after);
-            if (difference.isEmpty()) {
-                return false;
+            Datum difference = column.type().difference(before.get(column), after.get(column));
+            if (!difference.isEmpty()) {
+                DatumWriter.write(writer.name(column.encodedName()), difference, isExact());
             }
-            write(writer, column, difference);
-            return true;
-        }
-        if (before.equals(after)) {
+            return !difference.isEmpty();
+        } else if (column.type().isComposite() && before.holds(column, after.get(column))) {
             return false;
         }
-        write(writer, column, format != UpdateFormat.OLD_AND_NEW ? after : before);
+        (format != UpdateFormat.OLD_AND_NEW ? after : before).write(writer, column, isExact());
         return true;
     }
 
-    private void write(JsonWriter writer, ColumnSchema column, Datum datum) {
-        writer.name(column.encodedName());
-        if (format == UpdateFormat.EXACT_DIFFERENCES) {
-            DatumWriter.writeExact(writer, datum);
-        } else {
-            DatumWriter.write(writer, datum);
-        }
+    private boolean isExact() {
+        return format == UpdateFormat.EXACT_DIFFERENCES;
     }
 }

@@ -24,7 +24,21 @@ public final class DatumWriter {
         write(writer, datum, DatumWriter::writeAtom);
     }
 
-    /** The same, but reals get as many digits as it takes to read them back unchanged. */
+    /** @param isExact as by {@link #writeExact} */
+    public static void write(JsonWriter writer, Datum datum, boolean isExact) {
+        if (datum instanceof Atom atom && !(atom instanceof RealAtom)) {
+            writeAtom(writer, atom);
+        } else {
+            write(writer, datum, isExact ? DatumWriter::writeExactAtom : DatumWriter::writeAtom);
+        }
+    }
+
+    /** Opens a set or a map. Its elements or pairs must follow, and then the ends of two arrays. */
+    public static void beginCollection(JsonWriter writer, boolean isMap) {
+        writer.raw(isMap ? MAP_OPEN : SET_OPEN);
+    }
+
+    /** Gives reals as many digits as it takes to read them back unchanged. */
     public static void writeExact(JsonWriter writer, Datum datum) {
         write(writer, datum, DatumWriter::writeExactAtom);
     }

@@ -7,7 +7,21 @@ import java.util.function.Consumer;
  * a string that does not look like a word is quoted.
  */
 public abstract sealed class Atom implements Datum permits IntegerAtom, RealAtom, BooleanAtom, StringAtom, UuidAtom {
+    /** Fills padding. Threads may race for it, which costs a saving at most. */
+    private byte repetitions;
+
     Atom() {}
+
+    /** Whether an {@link Interner} has handed this out so often that a reference to it is likely to be cheaper than a copy. */
+    public final boolean isRepeated() {
+        return repetitions >= Interner.REPEATED_MIN_HITS;
+    }
+
+    final void countRepetition() {
+        if (!isRepeated()) {
+            repetitions++;
+        }
+    }
 
     /** Order among atoms of the same type. */
     abstract int compareSame(Atom other);

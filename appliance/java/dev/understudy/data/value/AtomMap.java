@@ -19,6 +19,8 @@ public final class AtomMap implements Datum {
     private final Atom[] pairs;
     /** Where they are when they are many, else null: most maps are small, and there are very many of them. */
     private final Chunked many;
+    /** Fills padding. Threads may race for it, which costs a saving at most. */
+    private boolean isRepeated;
 
     /** More pairs than fit into one chunk. */
     private static final class Chunked {
@@ -91,6 +93,15 @@ public final class AtomMap implements Datum {
             pairs[2 * i + 1] = entries[i][1];
         }
         return null;
+    }
+
+    /** Whether an {@link Interner} has handed this out again. */
+    public boolean isRepeated() {
+        return isRepeated;
+    }
+
+    void markRepeated() {
+        isRepeated = true;
     }
 
     public Atom key(int index) {

@@ -10,6 +10,8 @@ import java.util.Arrays;
 public final class Interner {
     /** A larger datum is never shared. */
     public static final int DATUM_LIMIT_BYTES = 2 << 10;
+    /** One hit is often the same value in a second column of the row, or in a condition. */
+    static final int REPEATED_MIN_HITS = 2;
     /** The remembered datums may have left the database, so their mean size is limited. Half of it is kept for those that come twice. */
     private static final int MEAN_LIMIT_BYTES = 80;
 
@@ -34,6 +36,11 @@ public final class Interner {
         int place = place(hash);
         Datum earlier = seen[place];
         if (earlier != null && hashes[place] == hash && earlier.equals(datum)) {
+            if (earlier instanceof Atom atom) {
+                atom.countRepetition();
+            } else if (earlier instanceof AtomMap map) {
+                map.markRepeated();
+            }
             return (T) earlier;
         }
         remember(place, hash, datum);
@@ -50,6 +57,7 @@ public final class Interner {
         int hash = StringAtom.hash(hashAndPlain);
         int place = place(hash);
         if (hashes[place] == hash && seen[place] instanceof StringAtom earlier && earlier.is(text, from, to, hashAndPlain)) {
+            earlier.countRepetition();
             return earlier;
         }
         StringAtom string = StringAtom.copyOf(text, from, to, hashAndPlain);

@@ -118,6 +118,11 @@ public final class StringAtom extends Atom {
         return hashAndPlain >>> 1;
     }
 
+    /** The {@link #hashCode} of the string of {@code text[from, to)}. */
+    public static int hash(byte[] text, int from, int to) {
+        return hash(hashAndPlain(text, from, to, false));
+    }
+
     @Override
     public int hashCode() {
         return hash(hashAndPlain);

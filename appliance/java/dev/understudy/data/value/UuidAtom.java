@@ -91,6 +91,11 @@ public final class UuidAtom extends Atom {
 
     @Override
     public int hashCode() {
+        return hash(high, low);
+    }
+
+    /** The {@link #hashCode} of the UUID with these halves. */
+    public static int hash(long high, long low) {
         // Clients may choose UUIDs, and count in both halves.
         long mixed = (high * 0xC2B2AE3D27D4EB4FL + low) * 0x9E3779B97F4A7C15L;
         return (int) (mixed >>> 32);

@@ -23,6 +23,7 @@ final class UpdateReader {
 
         void insert(TableSchema table, UuidAtom uuid, Datum[] columns);
 
+        /** @param columns null for a column that stays */
         void modify(TableSchema table, UuidAtom uuid, Datum[] columns);
 
         void delete(TableSchema table, UuidAtom uuid);
@@ -91,7 +92,7 @@ final class UpdateReader {
             case "initial", "insert" -> insert(table, uuid, row);
             case "modify" -> {
                 mustBeHere(table, uuid, row, true);
-                target.modify(table, uuid, readColumns(table, row.copyColumns(), true));
+                target.modify(table, uuid, readColumns(table, new Datum[row.columnCount()], row));
             }
             case "delete" -> {
                 reader.skipValue();
@@ -115,7 +116,7 @@ final class UpdateReader {
                     old = true;
                     reader.skipValue();
                 }
-                case "new" -> columns = readColumns(table, defaults(table), false);
+                case "new" -> columns = readColumns(table, defaults(table), null);
                 default -> throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "update of row " + uuid + " with unknown member " + reader.name());
             }
         }
@@ -133,7 +134,7 @@ final class UpdateReader {
 
     private void insert(TableSchema table, UuidAtom uuid, Row row) {
         mustBeHere(table, uuid, row, false);
-        target.insert(table, uuid, readColumns(table, defaults(table), false));
+        target.insert(table, uuid, readColumns(table, defaults(table), null));
     }
 
     private static void mustBeHere(TableSchema table, UuidAtom uuid, Row row, boolean here) {
@@ -151,8 +152,8 @@ final class UpdateReader {
         return known.clone();
     }
 
-    /** @param differences whether values of sets and maps are differences to those there */
-    private Datum[] readColumns(TableSchema table, Datum[] columns, boolean differences) {
+    /** @param before the row to whose sets and maps the values are differences, or null if they are whole */
+    private Datum[] readColumns(TableSchema table, Datum[] columns, Row before) {
         if (reader.peek() != JsonToken.OBJECT) {
             throw OvsdbException.syntax(reader, reader.position(), "<row> must be JSON object");
         }
@@ -163,17 +164,16 @@ final class UpdateReader {
                 throw new OvsdbException(ErrorTag.UNKNOWN_COLUMN, "update of column " + reader.name() + ", which table " + table.name() + " does not have");
             } else if (column.index() < 0) {
                 reader.skipValue();
+            } else if (before == null || !column.type().isComposite()) {
+                columns[column.index()] = datums.read(column.type());
             } else {
-                columns[column.index()] = readDatum(column.type(), columns[column.index()], differences);
+                columns[column.index()] = readDifference(column.type(), columns[column.index()] != null ? columns[column.index()] : before.get(column));
             }
         }
         return columns;
     }
 
-    private Datum readDatum(ColumnType type, Datum before, boolean difference) {
-        if (!difference || !type.isComposite()) {
-            return datums.read(type);
-        }
+    private Datum readDifference(ColumnType type, Datum before) {
         Datum after = type.apply(before, datums.read(type.withLimits(0, ColumnType.UNLIMITED)));
         type.checkSize(after);
         return after;

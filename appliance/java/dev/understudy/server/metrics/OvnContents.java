@@ -108,7 +108,11 @@ final class OvnContents {
         memory.grow((long) ports.rowCount() * LOOKUP_BYTES);
         Map<Atom, Datum> switchNames = new HashMap<>();
         (ports.rowCount() == 0 ? ports : Table.of(north, "Logical_Switch")).rows()
-                .forEach(row -> row.get("ports").forEachAtom(port -> switchNames.put(port, row.get("name"))));
+                .forEach(row -> {
+                    Datum name = row.get("name");
+                    memory.grow(name.footprintBytes() + row.get("ports").footprintBytes());
+                    row.get("ports").forEachAtom(port -> switchNames.put(port, name));
+                });
         return List.of(
                 ports.gauge("ovn_logical_switch_port_info", row -> Stream.of(port(row, bindings.apply(row.get("name")),
                         switchNames.get(row.row().uuid()) instanceof Atom name ? Fields.text(name) : ""))),
@@ -171,7 +175,11 @@ final class OvnContents {
         Function<Object, Fields> lookup(Function<Fields, Object> key, Reservation memory) {
             memory.grow((long) rowCount() * LOOKUP_BYTES);
             Map<Object, Row> byKey = new HashMap<>();
-            rows().forEach(row -> byKey.put(key.apply(row), row.row()));
+            rows().forEach(row -> {
+                Object own = key.apply(row);
+                memory.grow(own instanceof Datum value ? value.footprintBytes() : 0);
+                byKey.put(own, row.row());
+            });
             return wanted -> byKey.containsKey(wanted) ? new Fields(snapshot, byKey.get(wanted)) : null;
         }
 

@@ -123,7 +123,7 @@ public final class PastContents implements Contents, AutoCloseable {
 
             @Override
             void changed(TableSchema table, UuidAtom uuid, Datum[] columns) {
-                consumer.accept(schema.table(table.name()), new Row(uuid, 0, 0, converter.values(base, table, columns, true)));
+                consumer.accept(schema.table(table.name()), new Row(uuid, 0, converter.values(base, table, columns, true)));
             }
         }.run();
     }
@@ -157,7 +157,7 @@ public final class PastContents implements Contents, AutoCloseable {
             @Override
             void changed(TableSchema table, UuidAtom uuid, Datum[] columns) {
                 enter.accept(table);
-                RecordWriter.writeRow(text, table, new Row(uuid, 0, 0, columns));
+                RecordWriter.writeRow(text, table, new Row(uuid, 0, columns));
                 afterRow.run();
             }
         }.run();

@@ -30,7 +30,7 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
         List<RowDelta> deltas = new ArrayList<>();
         for (TableChanges table : changes.tables()) {
             for (RowChange row : table.rows()) {
-                RowDelta delta = between(table.table(), row.uuid(), columns(row.before()), columns(row.after()));
+                RowDelta delta = between(table.table(), row.uuid(), columns(row.before(), row.after()), columns(row.after(), row.before()));
                 if (delta != null) {
                     deltas.add(delta);
                 }
@@ -39,8 +39,16 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
         return deltas;
     }
 
-    private static Datum[] columns(Row row) {
-        return row == null ? null : row.copyColumns();
+    /** The columns of a version of a row that the other version lacks, or in which it differs. */
+    private static Datum[] columns(Row row, Row other) {
+        if (row == null) {
+            return null;
+        }
+        Datum[] columns = new Datum[row.columnCount()];
+        for (int i = 0; i < columns.length; i++) {
+            columns[i] = other == null || row.differsIn(i, other) ? row.get(i) : null;
+        }
+        return columns;
     }
 
     /** Either version may be null, for a row that is not there. Returns null if they do not differ. */

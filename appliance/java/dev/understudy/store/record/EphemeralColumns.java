@@ -55,12 +55,12 @@ public record EphemeralColumns(List<String> names) {
             ColumnSchema column = column(database.schema(), name);
             List<Row> filled = new ArrayList<>();
             database.forEachRow(table, row -> {
-                if (!row.get(column).equals(column.defaultDatum())) {
+                if (!row.isDefault(column)) {
                     filled.add(row);
                 }
             });
             for (Row row : filled) {
-                Datum[] columns = row.copyColumns();
+                Datum[] columns = new Datum[row.columnCount()];
                 columns[column.index()] = column.defaultDatum();
                 transaction.modify(table, row.uuid(), columns);
             }

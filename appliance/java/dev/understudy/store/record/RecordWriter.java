@@ -8,6 +8,7 @@ import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 
@@ -104,22 +105,24 @@ public final class RecordWriter {
     }
 
     private static void writeChange(JsonWriter writer, TableSchema table, RowChange change, boolean differences) {
-        writer.uuidName(change.uuid().high(), change.uuid().low());
+        Row row = change.isDelete() ? change.before() : change.after();
+        writer.uuidName(row.uuidHigh(), row.uuidLow());
         if (change.isDelete()) {
             writer.nullValue();
             return;
         } else if (change.isInsert()) {
-            writeValues(writer, table, change.after());
+            writeValues(writer, table, row);
             return;
         }
         writer.beginObject();
         for (ColumnSchema column : table.columns()) {
-            if (!column.isEphemeral() && change.after().differsIn(column.index(), change.before())) {
-                Datum before = change.before().get(column.index());
-                Datum after = change.after().get(column.index());
-                writer.name(column.encodedName());
-                boolean difference = differences && RowReader.isDifference(column, before);
-                ExactDatumWriter.write(writer, column.type(), difference ? column.type().difference(before, after) : after);
+            if (column.isEphemeral() || !row.differsIn(column.index(), change.before())) {
+                continue;
+            }
+            if (differences && column.type().isComposite() && !change.before().isDefault(column)) {
+                DatumWriter.writeExact(writer.name(column.encodedName()), column.type().difference(change.before().get(column), row.get(column)));
+            } else {
+                row.write(writer, column, true);
             }
         }
         writer.endObject();
@@ -127,7 +130,7 @@ public final class RecordWriter {
 
     /** Writes a row as an insertion: its name, and the values that outlive the server and are not the default. */
     public static void writeRow(JsonWriter writer, TableSchema table, Row row) {
-        writer.uuidName(row.uuid().high(), row.uuid().low());
+        writer.uuidName(row.uuidHigh(), row.uuidLow());
         writeValues(writer, table, row);
     }
 
@@ -146,10 +149,8 @@ public final class RecordWriter {
     public static void writeValues(JsonWriter writer, TableSchema table, Row row) {
         writer.beginObject();
         for (ColumnSchema column : table.columns()) {
-            Datum datum = row.get(column.index());
-            if (!column.isEphemeral() && datum != column.defaultDatum() && !datum.equals(column.defaultDatum())) {
-                writer.name(column.encodedName());
-                ExactDatumWriter.write(writer, column.type(), datum);
+            if (!column.isEphemeral() && !row.isDefault(column)) {
+                row.write(writer, column, true);
             }
         }
         writer.endObject();

@@ -1,5 +1,6 @@
 package dev.understudy.store.record;
 
+import dev.understudy.data.engine.Row;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.ColumnSchema;
@@ -63,24 +64,29 @@ public final class RowReader {
      * @param differences whether other values are differences to those of the row, rather than new values
      */
     public Datum[] readChanged(TableSchema table, Datum[] columns, boolean differences) {
+        return readChanged(table, null, columns, differences);
+    }
+
+    /** The same for a row that is not unpacked. Returns the values for {@link Row#with}. */
+    Datum[] readChanged(TableSchema table, Row row, boolean differences) {
+        return readChanged(table, row, new Datum[table.columns().size()], differences);
+    }
+
+    private Datum[] readChanged(TableSchema table, Row row, Datum[] columns, boolean differences) {
         int start = beginRow();
         while (reader.nextMember()) {
             ColumnSchema column = column(table, start);
             ColumnType type = column.type();
-            if (differences && isDifference(column, columns[column.index()])) {
+            Datum before = !differences || !type.isComposite() ? null : columns[column.index()] != null ? columns[column.index()] : row.get(column);
+            if (before != null && !before.equals(column.defaultDatum())) {
                 Datum difference = datums.read(type.withLimits(0, ColumnType.UNLIMITED));
-                columns[column.index()] = type.apply(columns[column.index()], difference);
+                columns[column.index()] = type.apply(before, difference);
                 type.checkSize(columns[column.index()]);
             } else {
                 columns[column.index()] = datums.read(type);
             }
         }
         return columns;
-    }
-
-    /** Whether a change of a column from a value is recorded as a difference, if the record holds differences at all. */
-    static boolean isDifference(ColumnSchema column, Datum before) {
-        return column.type().isComposite() && !before.equals(column.defaultDatum());
     }
 
     private int beginRow() {

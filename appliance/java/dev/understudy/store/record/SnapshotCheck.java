@@ -56,7 +56,7 @@ public final class SnapshotCheck extends RowVisitor {
         Row row = written.row(table, uuid);
         rowCount++;
         for (ColumnSchema column : table.columns()) {
-            differs |= row == null || !column.isEphemeral() && !row.get(column.index()).equals(read[column.index()]);
+            differs |= row == null || !column.isEphemeral() && !row.holds(column, read[column.index()]);
         }
     }
 }

@@ -223,7 +223,7 @@ public final class TransactionReader {
         } else if (row == null) {
             transaction.insert(table, uuid, rows.readNew(table));
         } else {
-            transaction.modify(table, uuid, rows.readChanged(table, row.copyColumns(), differences));
+            transaction.modify(table, uuid, rows.readChanged(table, row, differences));
         }
         predecessor.charge(database, table, uuid, row);
     }

@@ -77,8 +77,7 @@ public final class UndoRecords {
             if (record.peek() == JsonToken.NULL) {
                 record.readNull();
             } else {
-                before = after == null ? new Row(uuid, 0, 0, reader.readNew(table))
-                        : new Row(after.uuid(), 0, 0, reader.readChanged(table, after.copyColumns(), true));
+                before = after == null ? new Row(uuid, 0, reader.readNew(table)) : after.with(reader.readChanged(table, after, true)).withVersion(0);
             }
             rows.get(table.index()).put(uuid, before);
             changes.computeIfAbsent(table, any -> new ArrayList<>()).add(new RowChange(before, after));

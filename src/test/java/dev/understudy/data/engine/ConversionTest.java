@@ -10,10 +10,10 @@ import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
-import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.IntegerAtom;
 import dev.understudy.support.pair.Waiting;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -91,15 +91,14 @@ class ConversionTest {
     }
 
     @Test
-    void aHeldRowKeepsItsContentsButNotTheirArray() {
+    void aHeldRowKeepsItsContentsButNotTheirArray() throws ReflectiveOperationException {
         Stage stage = Stage.of(table("'integer'"));
         TableSchema table = stage.database.schema().table("T");
-        Datum[] columns = {IntegerAtom.of(7)};
-        WeakReference<Datum[]> array = new WeakReference<>(columns);
-        BulkLoad load = new BulkLoad(stage.database);
-        assertTrue(load.add(table, Stage.uuid(1), columns) && load.finish());
-        columns = null;
+        stage.play(Stage.insert("T", 1, "'a':7"));
         Row held = stage.database.row(table, Stage.uuid(1));
+        Field contents = PackedValues.class.getDeclaredField("contents");
+        contents.setAccessible(true);
+        WeakReference<byte[]> array = new WeakReference<>((byte[]) contents.get(held));
         convert(stage, "'T':{'columns':{'a':{'type':'integer'},'b':{'type':'string'}}}");
         Waiting.until("the array is freed", () -> {
             System.gc();

@@ -1,6 +1,7 @@
 package dev.understudy.relay.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -74,7 +75,7 @@ class StagingTest {
         List<RowChange> changes = staging.changes().tables().getFirst().rows();
         assertEquals(3, changes.size());
         Row a = row(staging.database(), A);
-        assertSame(row(before, A).get(table.column("s")), a.get(table.column("s")));
+        assertFalse(a.differsIn(table.column("s").index(), row(before, A)));
         assertEquals(IntegerAtom.of(7), a.get(table.column("n")));
         assertNotSame(row(before, A), a);
         assertNull(row(staging.database(), B));

@@ -24,7 +24,7 @@ public record Changes(List<TableChanges> tables) {
                     return true;
                 }
                 for (ColumnSchema column : table.table().columns()) {
-                    if (!column.isEphemeral() && row.after().differsIn(column.index(), row.before())) {
+                    if (!column.isEphemeral() && row.changes(column.index())) {
                         return true;
                     }
                 }

@@ -76,9 +76,9 @@ public final class DatabaseReplacement {
     /** A row like {@code row} that shares what is unchanged with its old version. It is that version if nothing has changed. */
     static Row share(Row old, Row row) {
         Datum[] changed = null;
-        for (int i = row.columnCount() - 1; i >= 0; i--) {
-            Datum before = row.differsIn(i, old) ? old.get(i) : null;
-            Datum value = before == null ? null : DatumVersions.share(before, row.get(i));
+        for (int i = row.nextDifference(old, 0); i >= 0; i = row.nextDifference(old, i + 1)) {
+            Datum before = old.get(i);
+            Datum value = DatumVersions.share(before, row.get(i));
             if (value != before) {
                 changed = changed == null ? new Datum[row.columnCount()] : changed;
                 changed[i] = value;

@@ -96,10 +96,7 @@ public final class Footprint {
         long removedBytes = before.ownBytes();
         long addedBytes = after.ownBytes();
         DatumVersions.Difference unpacked = new DatumVersions.Difference();
-        for (int i = after.columnCount() - 1; i >= 0; i--) {
-            if (!after.differsIn(i, before)) {
-                continue;
-            }
+        for (int i = after.nextDifference(before, 0); i >= 0; i = after.nextDifference(before, i + 1)) {
             if (before.object(i) != null && after.object(i) != null) {
                 difference.add(before.get(i), after.get(i));
             } else {
@@ -110,6 +107,15 @@ public final class Footprint {
         }
         // A value that only takes another form adds no data. A full database must still accept such a write.
         difference.add(removedBytes, unpacked.addedBytes() > unpacked.removedBytes() ? addedBytes : Math.min(addedBytes, removedBytes), unpacked.atomCount());
+    }
+
+    /** The memory that {@link Row#copyColumns} allocates. */
+    public static long ofCopy(Row row) {
+        long bytes = (long) Integer.BYTES * row.columnCount();
+        for (int i = row.columnCount() - 1; i >= 0; i--) {
+            bytes += row.get(i).footprintBytes() - row.objectBytes(i);
+        }
+        return bytes;
     }
 
     /** The memory that the earlier versions of changed rows take. */

@@ -111,11 +111,12 @@ public sealed class PackedValues permits Row {
     }
 
     public final int columnCount() {
-        if (contents instanceof byte[] bytes) {
-            int count = Packing.getShort(bytes, 0);
-            return count == Packing.UNPACKED ? referenceCount() : count;
-        }
-        return moved().columnCount();
+        return contents instanceof byte[] bytes ? columnCount(bytes) : moved().columnCount();
+    }
+
+    private int columnCount(byte[] bytes) {
+        int count = Packing.getShort(bytes, 0);
+        return count == Packing.UNPACKED ? referenceCount() : count;
     }
 
     /** The value of the column with an index from 0. Two calls may return different objects. */
@@ -254,6 +255,29 @@ public sealed class PackedValues permits Row {
                 : isSame(column, other.moved(), otherColumn);
     }
 
+    /** The first column from an index on that is not the {@link #isSame(int, PackedValues, int) same} in other values, or -1. */
+    final int nextDifference(PackedValues other, int from) {
+        if (!(contents instanceof byte[] bytes)) {
+            return moved().nextDifference(other, from);
+        }
+        if (!(other.contents instanceof byte[] otherBytes)) {
+            return nextDifference(other.moved(), from);
+        }
+        for (int column = from, count = columnCount(bytes); column < count; column++) {
+            int entry = entryOf(bytes, column);
+            int otherEntry = entryOf(otherBytes, column);
+            if ((entry != otherEntry || kind(entry) > SMALL_INTEGER) && !isSame(bytes, entry, other, otherBytes, otherEntry)) {
+                return column;
+            }
+        }
+        return -1;
+    }
+
+    /** If true, both refer to the same objects. */
+    final boolean hasReferencesOf(PackedValues other) {
+        return first == other.first && second == other.second && third == other.third && others == other.others;
+    }
+
     private boolean isSame(byte[] bytes, int entry, PackedValues other, byte[] otherBytes, int otherEntry) {
         if (kind(entry) == REFERENCE) {
             Datum value = reference(operand(entry));
@@ -314,11 +338,14 @@ public sealed class PackedValues permits Row {
             return moved().valueAtomCount();
         }
         int atoms = 0;
-        for (int column = columnCount() - 1; column >= 0; column--) {
+        for (int column = columnCount(bytes) - 1; column >= 0; column--) {
             int entry = entryOf(bytes, column);
-            Datum object = kind(entry) == REFERENCE ? reference(operand(entry)) : kind(entry) == CONSTANT ? CONSTANTS[operand(entry)] : null;
-            // Nearly all are single atoms; asking them would be a call through an interface.
-            atoms += isCollection(entry) ? length(bytes, entry) : object == null || object instanceof Atom ? 1 : object.atomCount();
+            atoms += switch (kind(entry)) {
+                case CONSTANT -> CONSTANTS[operand(entry)] instanceof Atom ? 1 : 0;
+                case REFERENCE -> reference(operand(entry)).atomCount();
+                case SET, MAP -> length(bytes, entry);
+                default -> 1;
+            };
         }
         return atoms;
     }

@@ -142,7 +142,7 @@ public final class Row extends PackedValues {
     /** This version with its objects shared with those of an earlier one, as by {@link DatumVersions#share}; itself if they are already. */
     Row sharedWith(Row earlier) {
         Datum[] shared = null;
-        for (int i = columnCount() - 1; i >= 0; i--) {
+        for (int i = hasReferencesOf(earlier) ? -1 : columnCount() - 1; i >= 0; i--) {
             Datum own = object(i);
             Datum before = own == null ? null : earlier.object(i);
             Datum datum = before == null || before == own ? own : DatumVersions.share(before, own);
@@ -168,12 +168,7 @@ public final class Row extends PackedValues {
 
     /** Whether no column {@link #differsIn differs} in another version of this row. */
     boolean sameContents(Row other) {
-        for (int i = columnCount() - 1; i >= 0; i--) {
-            if (differsIn(i, other)) {
-                return false;
-            }
-        }
-        return true;
+        return nextDifference(other, 0) < 0;
     }
 
     /** How many atoms the columns hold, with {@code _uuid} and {@code _version}. */

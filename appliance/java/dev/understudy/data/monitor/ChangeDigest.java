@@ -54,7 +54,7 @@ public final class ChangeDigest {
             }
             if (row.isModify()) {
                 for (int c = 0; c < row.after().columnCount(); c++) {
-                    if (row.after().differsIn(c, row.before())) {
+                    if (row.changes(c)) {
                         columns |= Commit.bit(c);
                     }
                 }

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /** What a range of transactions means to one view. Its size is bounded by the number of rows that were touched, not by how often. Not thread safe. */
 final class MergedChanges {
     /** What each row takes here. */
-    static final int ROW_BYTES = 64;
+    static final int ROW_BYTES = 96;
 
     private final NetChanges[] tables;
     private long startBytes = Long.MAX_VALUE;

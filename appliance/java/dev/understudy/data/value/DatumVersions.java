@@ -6,6 +6,8 @@ public final class DatumVersions {
     private static final int SHARED_MIN_ELEMENTS = 16;
     private static final int REFERENCE_BYTES = 4;
     private static final int NUMBER_BYTES = 24;
+    /** The objects of one version of a large set or map, and the headers of its arrays. */
+    private static final int VERSION_BYTES = 128;
 
     private DatumVersions() {}
 
@@ -50,7 +52,8 @@ public final class DatumVersions {
             if (areLarge(before, after)) {
                 // Each version has its own list of chunks, and its own copy of each chunk that differs.
                 long chunks = 2L * before.atomCount() / ChunkCollector.CHUNK_LIMIT_ATOMS;
-                long copiedBytes = REFERENCE_BYTES * (chunks + Math.min(before.atomCount(), atoms.atomCount * ChunkCollector.CHUNK_LIMIT_ATOMS));
+                long copiedBytes = VERSION_BYTES
+                        + REFERENCE_BYTES * (chunks + Math.min(before.atomCount(), atoms.atomCount * ChunkCollector.CHUNK_LIMIT_ATOMS));
                 add(atoms.removedBytes + copiedBytes, atoms.addedBytes + copiedBytes, atoms.atomCount);
             } else {
                 add(before.footprintBytes(), after.footprintBytes(), atoms.atomCount);

@@ -74,7 +74,7 @@ final class Plan {
         this.memory = memory;
         this.present = present;
         this.bookkeeping = bookkeeping;
-        this.now = present.find(distinct);
+        this.now = present.find(distinct, memory::grow);
         rows.forEach(row -> then.put(row, now.get(row)));
     }
 

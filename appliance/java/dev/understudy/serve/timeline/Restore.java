@@ -85,13 +85,13 @@ final class Restore implements Revision.Target, AutoCloseable {
         }
         List<RowDelta> rows = all.followedBy(back);
         if (isUnchecked) {
-            requireMatch(rows, now);
+            requireMatch(rows, now, memory);
         }
         return List.of(new Revision.Step(moment, rows));
     }
 
-    private static void requireMatch(List<RowDelta> rows, HistorySnapshot now) {
-        Map<RowKey, Datum[]> present = Contents.of(now.snapshot()).find(rows.stream().map(RowDelta::key).collect(Collectors.toSet()));
+    private static void requireMatch(List<RowDelta> rows, HistorySnapshot now, Reservation memory) {
+        Map<RowKey, Datum[]> present = Contents.of(now.snapshot()).find(rows.stream().map(RowDelta::key).collect(Collectors.toSet()), memory::grow);
         for (RowDelta row : rows) {
             if (row.obstacle(present.get(row.key())) != null) {
                 throw new ArchiveException("nothing was changed: row " + row.uuid() + " of " + row.table().name()

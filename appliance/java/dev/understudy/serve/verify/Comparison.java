@@ -121,7 +121,7 @@ record Comparison(Check check, long delta, boolean isMajority, Retry retry) {
             digest.scan(() -> true);
             return null;
         }
-        Map<RowKey, Datum[]> found = Contents.of(own.contents()).find(Set.copyOf(rows));
+        Map<RowKey, Datum[]> found = Contents.of(own.contents()).find(Set.copyOf(rows), _ -> { });
         String named = Check.list(rows.stream().map(row -> Check.describe(row.table(), row.uuid(), found.get(row))).toList(),
                 answer.differing().size() > DigestMessage.LISTED_BUCKETS);
         return new Comparison(new Check(server, Check.Outcome.DIFFERENT, "differs in " + named), answer.totalThere() - own.mark().total(), answer.isMajority());

@@ -1,6 +1,7 @@
 package dev.understudy.store.archive;
 
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.TableSchema;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -34,13 +36,18 @@ public interface Contents {
         };
     }
 
-    /** The columns of those among some rows that are there. */
-    default Map<RowKey, Datum[]> find(Set<RowKey> keys) {
+    /**
+     * The columns of those among some rows that are there.
+     *
+     * @param charge is told of the memory that each row takes, and may refuse it by throwing
+     */
+    default Map<RowKey, Datum[]> find(Set<RowKey> keys, LongConsumer charge) {
         Set<TableSchema> tables = keys.stream().map(RowKey::table).collect(Collectors.toSet());
         Map<RowKey, Datum[]> found = new HashMap<>();
         forEachRow(tables::contains, (table, row) -> {
             RowKey key = new RowKey(table, row.uuid());
             if (keys.contains(key)) {
+                charge.accept(Footprint.ofCopy(row));
                 found.put(key, row.copyColumns());
             }
         });

@@ -30,7 +30,7 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
         List<RowDelta> deltas = new ArrayList<>();
         for (TableChanges table : changes.tables()) {
             for (RowChange row : table.rows()) {
-                RowDelta delta = between(table.table(), row.uuid(), columns(row.before(), row.after()), columns(row.after(), row.before()));
+                RowDelta delta = between(table.table(), row.uuid(), columns(row.before(), row), columns(row.after(), row));
                 if (delta != null) {
                     deltas.add(delta);
                 }
@@ -39,14 +39,14 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
         return deltas;
     }
 
-    /** The columns of a version of a row that the other version lacks, or in which it differs. */
-    private static Datum[] columns(Row row, Row other) {
+    /** The columns of one of the versions of a row. Those that a modification keeps are not unpacked. */
+    private static Datum[] columns(Row row, RowChange change) {
         if (row == null) {
             return null;
         }
         Datum[] columns = new Datum[row.columnCount()];
         for (int i = 0; i < columns.length; i++) {
-            columns[i] = other == null || row.differsIn(i, other) ? row.get(i) : null;
+            columns[i] = !change.isModify() || change.changes(i) ? row.get(i) : null;
         }
         return columns;
     }

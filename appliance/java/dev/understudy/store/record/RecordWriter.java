@@ -65,7 +65,7 @@ public final class RecordWriter {
 
     private static boolean exceeds(TableChanges table, ColumnSchema column) {
         for (RowChange row : table.rows()) {
-            if (row.isModify() && row.after().differsIn(column.index(), row.before())) {
+            if (row.isModify() && row.changes(column.index())) {
                 Datum before = row.before().get(column.index());
                 if (column.type().difference(before, row.after().get(column.index())).size() > column.type().max()) {
                     return true;
@@ -97,7 +97,7 @@ public final class RecordWriter {
 
     private static boolean isPersistent(TableSchema table, RowChange change) {
         for (ColumnSchema column : table.columns()) {
-            if (!column.isEphemeral() && change.after().differsIn(column.index(), change.before())) {
+            if (!column.isEphemeral() && change.changes(column.index())) {
                 return true;
             }
         }
@@ -116,7 +116,7 @@ public final class RecordWriter {
         }
         writer.beginObject();
         for (ColumnSchema column : table.columns()) {
-            if (column.isEphemeral() || !row.differsIn(column.index(), change.before())) {
+            if (column.isEphemeral() || !change.changes(column.index())) {
                 continue;
             }
             if (differences && column.type().isComposite() && !change.before().isDefault(column)) {

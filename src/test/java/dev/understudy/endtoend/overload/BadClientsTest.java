@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class BadClientsTest {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("understudy.overload.seconds", 10));
-    private static final int FLOWS = 60_000;
+    private static final int FLOWS = 100_000;
     private static final int REPORT_LIMIT_CLIENTS = 150;
     /** A voter and a cluster member were measured to have this much more live data than a standalone server. */
     private static final int VOTER_MIB = 6;

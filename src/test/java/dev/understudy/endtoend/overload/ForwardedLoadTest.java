@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ForwardedLoadTest {
     private static final int HEAP_MIB = 64;
     /** These fill nearly half of the heap. */
-    private static final int FLOWS = 55_000;
+    private static final int FLOWS = 95_000;
     private static final int WRITERS = 12;
     private static final int WRITES_EACH = 4;
     /** Their updates take 1.1 MB. */
@@ -55,7 +55,7 @@ class ForwardedLoadTest {
     }
 
     private void longResultsAreRefusedBeforeTheCommit(ServerProcess follower) {
-        String select = "{'op':'select','table':'Flow','where':[['stage','<',16]]}";
+        String select = "{'op':'select','table':'Flow','where':[['stage','<',10]]}";
         JsonNode results = await(follower, COUNT_WRITE + "," + select, "/0/details");
         assertTrue(results.at("/0/details").asText().contains("the memory to forward"), results::toString);
         assertEquals(0, await(deployment.leader(), "{'op':'select','table':'Global','where':[]}", "/0/rows").at("/0/rows/0/writes").asInt(-1));

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class OverloadCasesTest {
     private static final int HEAP_MIB = 64;
-    /** These fill about a third of the heap. */
     private static final int FLOWS = 40_000;
+    private static final int THIRD_OF_HEAP_FLOWS = 70_000;
 
     @RegisterExtension
     final Deployment deployment = new Deployment();
@@ -227,7 +227,7 @@ class OverloadCasesTest {
 
     @Test
     void conditionIndexesDoNotFillTheHeap() throws IOException {
-        ServerProcess server = start(2 * FLOWS);
+        ServerProcess server = start(2 * THIRD_OF_HEAP_FLOWS);
         for (String clause : Flows.EMPTY_CLAUSES) {
             try (RawClient client = monitor(server, clause, Flows.NO_ID)) {
                 client.expectSuccess();
@@ -238,7 +238,7 @@ class OverloadCasesTest {
 
     @Test
     void oversizedRequest() throws IOException {
-        ServerProcess server = start(FLOWS);
+        ServerProcess server = start(THIRD_OF_HEAP_FLOWS);
         for (int percentOfHeap : new int[] {8, 12, 18, 21, 23, 24, 25, 26, 50, 110}) {
             try (RawClient client = deployment.connectRaw(server)) {
                 client.beginTransaction(((long) HEAP_MIB << 20) * percentOfHeap / 100);
@@ -248,7 +248,7 @@ class OverloadCasesTest {
                 deployment.assertAlive();
             }
             JsonNode rows = Flows.commit(deployment.connect(server), Flows.select(Flows.inStage(0))).at("/0/rows");
-            assertEquals(FLOWS / Flows.STAGES, rows.size(), "a request of " + percentOfHeap + " % of the heap was committed");
+            assertEquals(THIRD_OF_HEAP_FLOWS / Flows.STAGES, rows.size(), "a request of " + percentOfHeap + " % of the heap was committed");
         }
     }
 
@@ -294,7 +294,7 @@ class OverloadCasesTest {
 
     @Test
     void aBackupWithASmallerHeapIsReported() throws IOException {
-        ServerProcess active = start(Deployment.Kind.UNEQUAL_PAIR, 2 * FLOWS, 4 * HEAP_MIB);
+        ServerProcess active = start(Deployment.Kind.UNEQUAL_PAIR, 2 * THIRD_OF_HEAP_FLOWS, 4 * HEAP_MIB);
         Waiting.until(Deployment.LIMIT, () -> Deployment.health(active).contains("b has memory for only"), () -> Deployment.health(active));
     }
 

@@ -334,7 +334,7 @@ public final class AtomSet implements Datum {
 
     @Override
     public long footprintBytes() {
-        return size == 0 ? 0 : 48 + 24L * chunks.length + atomBytes;
+        return size == 0 ? 0 : 56 + 24L * chunks.length + atomBytes;
     }
 
     @Override

@@ -371,7 +371,7 @@ public sealed class PackedValues permits Row {
     }
 
     /** The heap of the arrays, which a new version copies. */
-    final long arrayBytes() {
+    public final long arrayBytes() {
         return contents instanceof byte[] bytes ? arrayBytes(bytes.length) + (others instanceof Datum[] array ? arrayBytes(Integer.BYTES * array.length) : 0)
                 : moved().arrayBytes();
     }

@@ -8,7 +8,6 @@ import dev.understudy.relay.host.SourceLink;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
-import dev.understudy.relay.replication.SourceTransaction;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SourceSettings;
 import java.util.Objects;
@@ -205,7 +204,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
             return;
         }
         try {
-            host.intake().commit(database -> SourceTransaction.apply(database, change.updates()));
+            host.intake().commit(database -> link.apply(database, change));
         } catch (RuntimeException | Error e) {
             broken = true;
             link.step(new Event.ApplyFailed(String.valueOf(e.getMessage())));

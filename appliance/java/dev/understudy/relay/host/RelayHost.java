@@ -13,7 +13,6 @@ import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
-import dev.understudy.relay.replication.SourceTransaction;
 import dev.understudy.relay.replication.Staging;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.transact.Copies;
@@ -175,7 +174,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, LocalContents, AutoC
             return null;
         }
         try {
-            Changes changes = SourceTransaction.apply(database, change.updates());
+            Changes changes = link.apply(database, change);
             UuidAtom head = served.history().head().id();
             boolean nothing = changes.isEmpty() && (change.id().equals(UuidAtom.ZERO) || change.id().equals(head));
             return nothing ? null : new Execution.Identified(changes, new Journal.Entry(0, idOr(change.id()), changes.isPersistent(), Provenance.NONE));

@@ -23,6 +23,11 @@ final class SourceLimits {
         return budget.bytes(Use.DATA) > budget.dataLimitBytes() / 100 * GROWTH_PERCENT ? 0 : budget.partMinBytes() / 2;
     }
 
+    /** An update fails if new versions of rows copy more than this, and the contents are downloaded instead. */
+    static long copyBytes(MemoryBudget budget) {
+        return 2 * budget.partBytes();
+    }
+
     /** A download fails if it would make the server's databases larger than this. */
     static long downloadBytes(MemoryBudget budget) {
         return budget.dataLimitBytes() / 100 * DOWNLOAD_PERCENT;

@@ -3,6 +3,8 @@ package dev.understudy.relay.host;
 import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
+import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Database;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
@@ -19,6 +21,7 @@ import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.relay.replication.SourceTransaction;
 import dev.understudy.relay.replication.TableUpdates;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -350,6 +353,11 @@ public final class SourceLink {
     /** Whether a change is too long to be made on an I/O loop. */
     public static boolean isLong(Effect.Apply change) {
         return change.sizeBytes() > LONG_CHANGE_BYTES;
+    }
+
+    /** Makes a change, as {@link SourceTransaction#apply} does. On the writer. */
+    public Changes apply(Database contents, Effect.Apply change) {
+        return SourceTransaction.apply(contents, change.updates(), SourceLimits.copyBytes(budget));
     }
 
     /** A change waits to be made here. While too much waits, no more is taken from the source. */

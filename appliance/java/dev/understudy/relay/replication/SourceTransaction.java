@@ -4,6 +4,8 @@ import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.Transaction;
+import dev.understudy.data.schema.ErrorTag;
+import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
@@ -16,14 +18,17 @@ public final class SourceTransaction {
     /**
      * Makes all of a change, or nothing of it when an exception is thrown. Called by the writer of the database.
      *
+     * @param copyLimitBytes for the packed values that new versions of rows copy, which the length of the updates does not show
      * @throws InconsistentException when a row is told to come that is here already, or to change or go that is not
-     * @throws dev.understudy.data.schema.OvsdbException when it does not fit the schema, or the database after it would not
+     * @throws OvsdbException when it exceeds the limit, does not fit the schema, or the database after it would not
      * @throws dev.understudy.data.json.JsonException when the text is not of the form
      */
-    public static Changes apply(Database database, List<TableUpdates> updates) {
+    public static Changes apply(Database database, List<TableUpdates> updates, long copyLimitBytes) {
         Transaction transaction = new Transaction(database);
         try {
             UpdateReader.Target target = new UpdateReader.Target() {
+                private long copiedBytes;
+
                 @Override
                 public Row row(TableSchema table, UuidAtom uuid) {
                     return database.row(table, uuid);
@@ -36,6 +41,10 @@ public final class SourceTransaction {
 
                 @Override
                 public void modify(TableSchema table, UuidAtom uuid, Datum[] columns) {
+                    copiedBytes += database.row(table, uuid).arrayBytes();
+                    if (copiedBytes > copyLimitBytes) {
+                        throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the changed rows need more than " + copyLimitBytes + " bytes of memory");
+                    }
                     transaction.modify(table, uuid, columns);
                 }
 

@@ -168,7 +168,7 @@ class FollowerRandomTest {
                 if (mayFail && random.nextInt(40) == 0) {
                     throw new InconsistentException("for a test");
                 }
-                checkIdentity(before, database, SourceTransaction.apply(database, apply.updates()));
+                checkIdentity(before, database, SourceTransaction.apply(database, apply.updates(), Long.MAX_VALUE));
                 has(apply.id());
             } catch (InconsistentException e) {
                 assertEquals("for a test", e.getMessage());

@@ -56,7 +56,7 @@ class StagingTest {
     }
 
     private static Changes apply(Database database, TableUpdates update) {
-        return SourceTransaction.apply(database, List.of(update));
+        return SourceTransaction.apply(database, List.of(update), Long.MAX_VALUE);
     }
 
     private Row row(Database database, String uuid) {
@@ -144,6 +144,16 @@ class StagingTest {
         assertThrows(OvsdbException.class, () -> apply(database, differences(update)));
         assertSame(a, row(database, A));
         assertEquals(2, database.rowCount(table));
+    }
+
+    @Test
+    void anUpdateThatCopiesTooMuchIsRefusedAndChangesNothing() {
+        Database database = load(differences(CONTENTS));
+        Row a = row(database, A);
+        List<TableUpdates> update = List.of(differences("{'T':{'" + A + "':{'modify':{'n':8}},'" + B + "':{'modify':{'n':9}}}}"));
+        String error = assertThrows(OvsdbException.class, () -> SourceTransaction.apply(database, update, a.arrayBytes())).getMessage();
+        assertEquals("resources exhausted: the changed rows need more than " + a.arrayBytes() + " bytes of memory", error);
+        assertSame(a, row(database, A));
     }
 
     @ParameterizedTest

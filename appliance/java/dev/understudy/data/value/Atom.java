@@ -8,19 +8,17 @@ import java.util.function.Consumer;
  */
 public abstract sealed class Atom implements Datum permits IntegerAtom, RealAtom, BooleanAtom, StringAtom, UuidAtom {
     /** Fills padding. Threads may race for it, which costs a saving at most. */
-    private byte repetitions;
+    private boolean isRepeated;
 
     Atom() {}
 
-    /** Whether an {@link Interner} has handed this out so often that a reference to it is likely to be cheaper than a copy. */
+    /** Whether an {@link Interner} has handed this out again, so that a reference to it is likely to be cheaper than a copy. */
     public final boolean isRepeated() {
-        return repetitions >= Interner.REPEATED_MIN_HITS;
+        return isRepeated;
     }
 
-    final void countRepetition() {
-        if (!isRepeated()) {
-            repetitions++;
-        }
+    final void markRepeated() {
+        isRepeated = true;
     }
 
     /** Order among atoms of the same type. */

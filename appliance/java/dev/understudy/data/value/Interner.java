@@ -3,16 +3,14 @@ package dev.understudy.data.value;
 import java.util.Arrays;
 
 /**
- * Makes equal datums the same object, as far as tables of fixed size remember them: databases repeat few values in many rows. A datum takes
- * the place of another only when it comes for the second time, so that the many that come once do not push out the few that come often. Any
+ * Makes equal datums the same object, as far as tables of fixed size remember them: databases repeat few values in many rows. A datum is remembered only when
+ * it comes for the second time, so that the many that come once neither push out the few that come often nor stay in memory beside their packed copies. Any
  * thread may use it; a race costs a saving, never a wrong answer.
  */
 public final class Interner {
     /** A larger datum is never shared. */
     public static final int DATUM_LIMIT_BYTES = 2 << 10;
-    /** One hit is often the same value in a second column of the row, or in a condition. */
-    static final int REPEATED_MIN_HITS = 2;
-    /** The remembered datums may have left the database, so their mean size is limited. Half of it is kept for those that come twice. */
+    /** The remembered datums may have left the database, so their mean size is limited. */
     private static final int MEAN_LIMIT_BYTES = 80;
 
     private final Datum[] seen;
@@ -37,7 +35,7 @@ public final class Interner {
         Datum earlier = seen[place];
         if (earlier != null && hashes[place] == hash && earlier.equals(datum)) {
             if (earlier instanceof Atom atom) {
-                atom.countRepetition();
+                atom.markRepeated();
             } else if (earlier instanceof AtomMap map) {
                 map.markRepeated();
             }
@@ -57,7 +55,7 @@ public final class Interner {
         int hash = StringAtom.hash(hashAndPlain);
         int place = place(hash);
         if (hashes[place] == hash && seen[place] instanceof StringAtom earlier && earlier.is(text, from, to, hashAndPlain)) {
-            earlier.countRepetition();
+            earlier.markRepeated();
             return earlier;
         }
         StringAtom string = StringAtom.copyOf(text, from, to, hashAndPlain);
@@ -72,8 +70,7 @@ public final class Interner {
     private void remember(int place, int hash, Datum datum) {
         Datum earlier = seen[place];
         long limitBytes = (long) seen.length * MEAN_LIMIT_BYTES;
-        boolean isWanted = missed[place] == hash || earlier == null && bytes < limitBytes / 2;
-        if (!isWanted || datum.footprintBytes() > DATUM_LIMIT_BYTES) {
+        if (missed[place] != hash || datum.footprintBytes() > DATUM_LIMIT_BYTES) {
             missed[place] = hash;
         } else if (bytes > limitBytes) {
             Arrays.fill(seen, null);

@@ -43,6 +43,7 @@ class DatumVersionsTest {
     @Test
     void theInternerKeepsNoLargeValueInMemory() {
         Interner interner = new Interner(16);
+        interner.intern(parsed(true, "x"));
         assertNotSame(interner.intern(parsed(true, "x")), interner.intern(parsed(true, "x")));
     }
 }

@@ -377,7 +377,7 @@ public sealed class PackedValues permits Row {
     }
 
     private static long arrayBytes(int contentBytes) {
-        return ARRAY_HEADER_BYTES + contentBytes + 7 & ~7;
+        return (long) ARRAY_HEADER_BYTES + contentBytes + 7 & ~7;
     }
 
     /** The heap that this takes without the values that are objects. */

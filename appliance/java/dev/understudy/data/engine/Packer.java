@@ -77,23 +77,24 @@ final class Packer {
     }
 
     private int addAtom(Atom atom) {
-        if (atom instanceof StringAtom string) {
-            return addString(string);
-        } else if (atom instanceof IntegerAtom integer) {
-            long value = integer.value();
-            return value >= 0 && value < Packing.OPERAND_LIMIT ? entry(Packing.SMALL_INTEGER, (int) value)
-                    : reserve(Long.BYTES) ? entry(Packing.INTEGER, addWord(value)) : refer(atom);
-        } else if (atom instanceof UuidAtom uuid) {
-            if (uuid.isRepeated() || !reserve(2 * Long.BYTES)) {
-                return refer(atom);
-            }
-            int at = addWord(uuid.high());
-            addWord(uuid.low());
-            return entry(Packing.UUID, at);
-        } else if (atom instanceof RealAtom real) {
-            return reserve(Long.BYTES) ? entry(Packing.REAL, addWord(Double.doubleToLongBits(real.value()))) : refer(atom);
+        return switch (atom) {
+            case StringAtom string -> addString(string);
+            case IntegerAtom integer when integer.value() >= 0 && integer.value() < Packing.OPERAND_LIMIT ->
+                    entry(Packing.SMALL_INTEGER, (int) integer.value());
+            case IntegerAtom integer -> reserve(Long.BYTES) ? entry(Packing.INTEGER, addWord(integer.value())) : refer(atom);
+            case UuidAtom uuid -> addUuid(uuid);
+            case RealAtom real -> reserve(Long.BYTES) ? entry(Packing.REAL, addWord(Double.doubleToLongBits(real.value()))) : refer(atom);
+            case BooleanAtom _ -> constant(atom);
+        };
+    }
+
+    private int addUuid(UuidAtom uuid) {
+        if (uuid.isRepeated() || !reserve(2 * Long.BYTES)) {
+            return refer(uuid);
         }
-        return constant((BooleanAtom) atom);
+        int at = addWord(uuid.high());
+        addWord(uuid.low());
+        return entry(Packing.UUID, at);
     }
 
     private int addString(StringAtom string) {

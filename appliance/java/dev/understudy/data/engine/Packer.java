@@ -76,16 +76,21 @@ final class Packer {
         return value instanceof AtomMap map ? addMap(map) : addSet((AtomSet) value);
     }
 
+    /** A switch on types makes bulk inserts about 5% slower. */
+    @SuppressWarnings("IfChainToSwitch")
     private int addAtom(Atom atom) {
-        return switch (atom) {
-            case StringAtom string -> addString(string);
-            case IntegerAtom integer when integer.value() >= 0 && integer.value() < Packing.OPERAND_LIMIT ->
-                    entry(Packing.SMALL_INTEGER, (int) integer.value());
-            case IntegerAtom integer -> reserve(Long.BYTES) ? entry(Packing.INTEGER, addWord(integer.value())) : refer(atom);
-            case UuidAtom uuid -> addUuid(uuid);
-            case RealAtom real -> reserve(Long.BYTES) ? entry(Packing.REAL, addWord(Double.doubleToLongBits(real.value()))) : refer(atom);
-            case BooleanAtom _ -> constant(atom);
-        };
+        if (atom instanceof StringAtom string) {
+            return addString(string);
+        } else if (atom instanceof IntegerAtom integer) {
+            long value = integer.value();
+            return value >= 0 && value < Packing.OPERAND_LIMIT ? entry(Packing.SMALL_INTEGER, (int) value)
+                    : reserve(Long.BYTES) ? entry(Packing.INTEGER, addWord(value)) : refer(atom);
+        } else if (atom instanceof UuidAtom uuid) {
+            return addUuid(uuid);
+        } else if (atom instanceof RealAtom real) {
+            return reserve(Long.BYTES) ? entry(Packing.REAL, addWord(Double.doubleToLongBits(real.value()))) : refer(atom);
+        }
+        return constant(atom);
     }
 
     private int addUuid(UuidAtom uuid) {

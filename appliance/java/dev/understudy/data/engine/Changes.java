@@ -18,12 +18,15 @@ public record Changes(List<TableChanges> tables) {
 
     /** Whether anything changed that outlives the server: a row came or went, or a column that is not ephemeral changed. */
     public boolean isPersistent() {
-        for (TableChanges table : tables) {
-            for (RowChange row : table.rows()) {
+        for (int t = 0; t < tables.size(); t++) {
+            TableChanges table = tables.get(t);
+            for (int r = 0; r < table.rows().size(); r++) {
+                RowChange row = table.rows().get(r);
                 if (!row.isModify()) {
                     return true;
                 }
-                for (ColumnSchema column : table.table().columns()) {
+                for (int c = 0; c < table.table().columns().size(); c++) {
+                    ColumnSchema column = table.table().columns().get(c);
                     if (!column.isEphemeral() && row.changes(column.index())) {
                         return true;
                     }

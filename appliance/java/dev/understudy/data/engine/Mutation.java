@@ -67,14 +67,13 @@ record Mutation(ColumnSchema column, Mutator mutator, Datum argument) {
         ColumnSchema column = ClauseReader.readColumn(reader, start, table, "mutation");
         reader.nextElement();
         Mutator mutator = reader.readStringIn(Mutator.BY_WORD);
-        String word = reader.spanText();
         if (!column.isMutable()) {
             throw OvsdbException.about(ErrorTag.CONSTRAINT_VIOLATION, reader, start,
                     "Cannot mutate immutable column " + column.name() + " in table " + table.name() + ".");
         } else if (mutator == null) {
-            throw new OvsdbException(ErrorTag.UNKNOWN_MUTATOR, "No mutator named " + word + ".");
+            throw new OvsdbException(ErrorTag.UNKNOWN_MUTATOR, "No mutator named " + reader.spanText() + ".");
         } else if (!applies(mutator, column.type())) {
-            throw ClauseReader.typeMismatch(reader, start, word, column);
+            throw ClauseReader.typeMismatch(reader, start, mutator.word, column);
         }
         reader.nextElement();
         Datum argument = readArgument(reader, mutator, column.type(), datums);

@@ -53,14 +53,17 @@ final class ReferenceIntegrity {
     /** Updates the counts for all that was touched, checks them, and collects garbage. */
     void update() {
         Visitor count = this::count;
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             ReferenceColumn[] columns = edits.table.strongColumns();
-            for (RowEdit edit : edits.rows) {
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 forEachDifference(edit, columns, edit.before, edit.after(), count);
             }
         }
         checkDeleted();
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             if (!edits.table.schema().isRoot()) {
                 edits.rows.forEach(this::suspect);
             }
@@ -113,8 +116,10 @@ final class ReferenceIntegrity {
     }
 
     private void checkDeleted() {
-        for (TableEdits edits : transaction.touched()) {
-            for (RowEdit edit : edits.rows) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 int remaining = edit.after() == null ? edit.table.strongReferences(edit.slot) : 0;
                 if (remaining > 0) {
                     throw new OvsdbException(ErrorTag.REFERENTIAL_INTEGRITY_VIOLATION, "cannot delete " + edit.table.schema().name()
@@ -171,7 +176,8 @@ final class ReferenceIntegrity {
     }
 
     private boolean weakReferencesMatter() {
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             if (edits.table.weakColumns().length > 0 || edits.table.weakReferrers().total() > 0) {
                 return true;
             }
@@ -305,10 +311,12 @@ final class ReferenceIntegrity {
     /** After all checks: keeps track of who refers weakly to whom. */
     void settle() {
         countedLength = 0;
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             ReferenceColumn[] columns = edits.table.weakColumns();
             if (columns.length > 0) {
-                for (RowEdit edit : edits.rows) {
+                for (int r = 0; r < edits.rows.size(); r++) {
+                    RowEdit edit = edits.rows.get(r);
                     forEachDifference(edit, columns, edit.before, edit.after(), this::settle);
                 }
             }

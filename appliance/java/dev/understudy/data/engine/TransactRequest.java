@@ -29,6 +29,8 @@ public final class TransactRequest {
     private static final int TEXT_COPIES = 4;
     /** A part of the results ends with the operation that takes it past this much work, so that other clients get their turn. */
     private static final int PART_LIMIT_STEPS = 1 << 16;
+    private static final byte[] UUID = JsonWriter.encodeName("uuid");
+    private static final byte[] COUNT = JsonWriter.encodeName("count");
 
     /** Ends an execution whose "wait" is not satisfied. */
     private static final class Unsatisfied extends RuntimeException {
@@ -290,7 +292,7 @@ public final class TransactRequest {
     }
 
     private void writeCount(int count) {
-        results.beginObject().name("count").value(count).endObject();
+        results.beginObject().name(COUNT).value(count).endObject();
     }
 
     private Symbol symbol(String name) {
@@ -335,7 +337,7 @@ public final class TransactRequest {
         if (context.access() != AccessControl.NONE) {
             context.access().checkInsert(table.schema(), database.row(table.schema(), uuid));
         }
-        results.beginObject().name("uuid");
+        results.beginObject().name(UUID);
         DatumWriter.writeUuid(results, uuid.high(), uuid.low());
         results.endObject();
     }
@@ -360,7 +362,8 @@ public final class TransactRequest {
 
     /** Checks what nobody gave; a value that was given was checked when it was read, and may be the default only when that is allowed. */
     private static void checkDefaults(Table table, Datum[] columns) {
-        for (ColumnSchema column : table.constrainedDefaults()) {
+        for (int c = 0; c < table.constrainedDefaults().size(); c++) {
+            ColumnSchema column = table.constrainedDefaults().get(c);
             if (columns[column.index()] == column.defaultDatum()) {
                 column.type().checkAtoms(column.defaultDatum());
             }

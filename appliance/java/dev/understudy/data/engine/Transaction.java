@@ -178,8 +178,10 @@ public final class Transaction {
 
     /** Makes the revised rows share what they have in common with their old versions. The checks of a commit rely on that. */
     private void shareRevised() {
-        for (TableEdits edits : touched) {
-            for (RowEdit edit : edits.rows) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 Row after = edit.isUnshared ? edit.after() : null;
                 Row shared = after == null ? null : after.sharedWith(edit.before);
                 if (shared != after) {
@@ -272,7 +274,8 @@ public final class Transaction {
     }
 
     private void checkRowCounts() {
-        for (TableEdits edits : touched) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
             checkRowCount(edits.table.schema(), edits.table.rowCount());
         }
     }
@@ -285,12 +288,14 @@ public final class Transaction {
     }
 
     private void checkIndexes() {
-        for (TableEdits edits : touched) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
             Table table = edits.table;
             if (table.indexCount() == 0) {
                 continue;
             }
-            for (RowEdit edit : edits.rows) {
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 Row after = edit.after();
                 for (int i = 0; after != null && i < table.indexCount(); i++) {
                     if (edit.before == null || keyChanged(table, i, edit.before, after)) {
@@ -316,9 +321,11 @@ public final class Transaction {
     private Changes finish() {
         List<TableChanges> changes = new ArrayList<>(touched.size());
         long atoms = 0;
-        for (TableEdits edits : touched) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
             List<RowChange> rows = new ArrayList<>(edits.rows.size());
-            for (RowEdit edit : edits.rows) {
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 Row after = edit.after();
                 edit.table.setEditNumber(edit.slot, 0);
                 if (edit.before != null && after != null && after.sameContents(edit.before)) {

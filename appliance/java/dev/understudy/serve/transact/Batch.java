@@ -143,7 +143,8 @@ public final class Batch {
 
     private boolean publish(List<Executed> all, CommitListener listener) {
         boolean changed = false;
-        for (Executed one : all) {
+        for (int i = 0; i < all.size(); i++) {
+            Executed one = all.get(i);
             if (one.isChange()) {
                 COMMITS.increment();
                 show(one, listener);
@@ -152,7 +153,8 @@ public final class Batch {
         }
         Durations replies = listener.timings().reply();
         long nowNs = System.nanoTime();
-        for (Executed one : all) {
+        for (int i = 0; i < all.size(); i++) {
+            Executed one = all.get(i);
             if (one.transaction() != null) {
                 TRANSACTIONS.increment();
                 answerGuarded(one, replies, nowNs);

@@ -242,8 +242,10 @@ public final class Transactor {
     /** The limit that the changes break, with a hint; or null. */
     private String excess(PendingTransaction transaction, Changes changes) {
         MemoryBudget budget = means.budget();
-        for (TableChanges table : changes.tables()) {
-            for (RowChange row : table.rows()) {
+        for (int t = 0; t < changes.tables().size(); t++) {
+            TableChanges table = changes.tables().get(t);
+            for (int r = 0; r < table.rows().size(); r++) {
+                RowChange row = table.rows().get(r);
                 long bytes = row.isDelete() ? 0 : row.after().footprintBytes();
                 if (bytes > budget.rowLimitBytes() && (row.isInsert() || bytes > row.before().footprintBytes())) {
                     return "row " + row.uuid() + " of table " + table.table().name() + " would exceed " + budget.rowLimitBytes() + " bytes; split it";

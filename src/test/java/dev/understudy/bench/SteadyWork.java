@@ -9,6 +9,8 @@ record SteadyWork(String name, SeedFile seed) implements Work {
     private static final String LABEL = "one small insert each millisecond, 100,000 flows loaded";
     private static final Figure MEDIAN = Figure.lower(LABEL, "p50", "us");
     private static final Figure TAIL = Figure.lower(LABEL, "p99", "us").goalOfPeer(1);
+    private static final Figure FAR_TAIL = Figure.lower(LABEL, "p99.9", "us").goalOfPeer(1);
+    private static final Figure LONGEST = Figure.lower(LABEL, "longest write", "us").goalOfPeer(0.5);
     private static final Figure PAUSE = Figure.lower(LABEL, "longest pause of the JVM", "ms").goal(10);
 
     @Override
@@ -18,7 +20,7 @@ record SteadyWork(String name, SeedFile seed) implements Work {
 
     @Override
     public List<Figure> figures() {
-        return List.of(MEDIAN, TAIL, PAUSE);
+        return List.of(MEDIAN, TAIL, FAR_TAIL, LONGEST, PAUSE);
     }
 
     @Override
@@ -35,6 +37,8 @@ record SteadyWork(String name, SeedFile seed) implements Work {
                 }
                 sample.record(MEDIAN, latencies.micros(0.5));
                 sample.record(TAIL, latencies.micros(0.99));
+                sample.record(FAR_TAIL, latencies.micros(0.999));
+                sample.record(LONGEST, latencies.micros(1));
                 pauses.longestMs().ifPresent(longest -> sample.record(PAUSE, longest));
             }
         };

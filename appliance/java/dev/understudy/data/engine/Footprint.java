@@ -15,9 +15,12 @@ public final class Footprint {
     private static final int SLOT_BYTES = 24;
     /** The row's place in a page, and in two arrays that grow by half. */
     private static final int PLACE_BYTES = 16;
+    /** A row's UUID and the header of the array of its values. */
+    private static final int UNPACKED_ROW_BYTES = 48;
     private static final int RECENT_VALUES = 1 << 14;
 
     private final Datum[] recent = new Datum[RECENT_VALUES];
+    private final Object[] recentArrays = new Object[RECENT_VALUES];
     private final Consumer<Atom> atomCounter = this::discountIfRecent;
     private final Consumer<Datum> objectCounter = this::countObject;
     private long bytes;
@@ -54,6 +57,11 @@ public final class Footprint {
     private void count(Row row) {
         bytes += row.ownBytes();
         row.forEachObject(objectCounter);
+        if (row.otherReferences() instanceof Datum[] array) {
+            int place = System.identityHashCode(array) & RECENT_VALUES - 1;
+            bytes -= recentArrays[place] == array ? PackedValues.heapBytes(array) : 0;
+            recentArrays[place] = array;
+        }
     }
 
     private void countObject(Datum datum) {
@@ -93,8 +101,10 @@ public final class Footprint {
     }
 
     private static void addModification(DatumVersions.Difference difference, Row before, Row after) {
-        long removedBytes = before.ownBytes();
-        long addedBytes = after.ownBytes();
+        long commonBytes = after.commonBytes(before);
+        long addedBytes = after.ownBytes() - commonBytes;
+        // The first version with a base adds an array without adding data, which the next scan counts.
+        long removedBytes = commonBytes > 0 && before.base() == null ? addedBytes : before.ownBytes() - commonBytes;
         DatumVersions.Difference unpacked = new DatumVersions.Difference();
         for (int i = after.nextDifference(before, 0); i >= 0; i = after.nextDifference(before, i + 1)) {
             if (before.object(i) != null && after.object(i) != null) {
@@ -116,6 +126,24 @@ public final class Footprint {
             bytes += row.get(i).footprintBytes() - row.objectBytes(i);
         }
         return bytes;
+    }
+
+    /** The memory that the values which a transaction deletes or overwrites take as objects. Unlike their packed size, that limits the length of their text. */
+    public static long ofRemovedValues(Changes changes) {
+        DatumVersions.Difference difference = new DatumVersions.Difference();
+        for (TableChanges table : changes.tables()) {
+            for (RowChange row : table.rows()) {
+                difference.add(row.isInsert() ? 0 : UNPACKED_ROW_BYTES + (long) Integer.BYTES * row.before().columnCount(), 0, 0);
+                for (int i = 0; !row.isInsert() && i < row.before().columnCount(); i++) {
+                    if (row.isDelete()) {
+                        difference.add(row.before().get(i).footprintBytes(), 0, 0);
+                    } else if (row.changes(i)) {
+                        difference.add(row.before().get(i), row.after().get(i));
+                    }
+                }
+            }
+        }
+        return difference.removedBytes();
     }
 
     /** The memory that the earlier versions of changed rows take. */

@@ -1,5 +1,7 @@
 package dev.understudy.data.engine;
 
+import static dev.understudy.data.engine.Packing.BASE_PLAIN_STRING;
+import static dev.understudy.data.engine.Packing.BASE_STRING;
 import static dev.understudy.data.engine.Packing.CONSTANT;
 import static dev.understudy.data.engine.Packing.CONSTANTS;
 import static dev.understudy.data.engine.Packing.INTEGER;
@@ -15,6 +17,8 @@ import static dev.understudy.data.engine.Packing.element;
 import static dev.understudy.data.engine.Packing.end;
 import static dev.understudy.data.engine.Packing.entryOf;
 import static dev.understudy.data.engine.Packing.isCollection;
+import static dev.understudy.data.engine.Packing.isInBase;
+import static dev.understudy.data.engine.Packing.isPlain;
 import static dev.understudy.data.engine.Packing.isString;
 import static dev.understudy.data.engine.Packing.kind;
 import static dev.understudy.data.engine.Packing.length;
@@ -49,7 +53,8 @@ public sealed class PackedValues permits Row {
     /** The bytes, or the {@link FormerPage} to which a conversion has moved them. That may happen during a call, so each method reads this field once. */
     private Object contents;
     // Most rows have few references, and need no array for them.
-    private final Datum first;
+    /** Null, the base, or a datum. */
+    private final Object first;
     private final Datum second;
     private final Datum third;
     /** Null, one datum, or an array of them. */
@@ -57,7 +62,7 @@ public sealed class PackedValues permits Row {
 
     PackedValues(Packer packer) {
         contents = packer.takeBytes();
-        first = packer.reference(0);
+        first = packer.first();
         second = packer.reference(1);
         third = packer.reference(2);
         others = packer.takeReferences(REFERENCE_FIELDS);
@@ -94,20 +99,34 @@ public sealed class PackedValues permits Row {
 
     final Datum reference(int index) {
         return switch (index) {
-            case 0 -> first;
+            case 0 -> (Datum) first;
             case 1 -> second;
             case 2 -> third;
             default -> others instanceof Datum[] array ? array[index - REFERENCE_FIELDS] : (Datum) others;
         };
     }
 
+    /** The bytes of an earlier version that hold some of the strings, or null. */
+    final byte[] base() {
+        return first instanceof byte[] base ? base : null;
+    }
+
+    /** The array that has the payload of an entry. */
+    final byte[] payloads(byte[] bytes, int entry) {
+        return isInBase(entry) ? (byte[]) first : bytes;
+    }
+
     final Object otherReferences() {
         return others;
     }
 
+    /** The first reference counts also if it is unused. */
     private int referenceCount() {
-        return first == null ? 0 : second == null ? 1 : third == null ? 2 : REFERENCE_FIELDS + (others instanceof Datum[] array ? array.length
-                : others == null ? 0 : 1);
+        return second == null ? 1 : third == null ? 2 : REFERENCE_FIELDS + (others instanceof Datum[] array ? array.length : others == null ? 0 : 1);
+    }
+
+    private int firstReference() {
+        return first instanceof Datum ? 0 : 1;
     }
 
     public final int columnCount() {
@@ -115,8 +134,7 @@ public sealed class PackedValues permits Row {
     }
 
     private int columnCount(byte[] bytes) {
-        int count = Packing.getShort(bytes, 0);
-        return count == Packing.UNPACKED ? referenceCount() : count;
+        return bytes == Packing.UNPACKED ? referenceCount() : Packing.count(bytes);
     }
 
     /** The value of the column with an index from 0. Two calls may return different objects. */
@@ -132,9 +150,14 @@ public sealed class PackedValues permits Row {
             case INTEGER -> IntegerAtom.of(word(bytes, entry, 0));
             case REAL -> RealAtom.of(Double.longBitsToDouble(word(bytes, entry, 0)));
             case UUID -> UuidAtom.of(word(bytes, entry, 0), word(bytes, entry, 1));
-            case PLAIN_STRING, STRING -> StringAtom.ofUtf8(Arrays.copyOfRange(bytes, start(entry), end(bytes, entry)), kind(entry) == PLAIN_STRING);
+            case PLAIN_STRING, STRING -> unpackString(bytes, entry);
+            case BASE_PLAIN_STRING, BASE_STRING -> unpackString(base(), entry);
             default -> unpackCollection(bytes, entry);
         };
+    }
+
+    private static StringAtom unpackString(byte[] payloads, int entry) {
+        return StringAtom.ofUtf8(Arrays.copyOfRange(payloads, start(entry), end(payloads, entry)), isPlain(entry));
     }
 
     private Datum unpackCollection(byte[] bytes, int entry) {
@@ -168,7 +191,8 @@ public sealed class PackedValues permits Row {
             case SMALL_INTEGER -> writer.value(operand(entry));
             case INTEGER -> writer.value(word(bytes, entry, 0));
             case UUID -> DatumWriter.writeUuid(writer, word(bytes, entry, 0), word(bytes, entry, 1));
-            case PLAIN_STRING, STRING -> writer.utf8(bytes, start(entry), end(bytes, entry), kind(entry) == PLAIN_STRING);
+            case PLAIN_STRING, STRING -> writer.utf8(bytes, start(entry), end(bytes, entry), isPlain(entry));
+            case BASE_PLAIN_STRING, BASE_STRING -> writer.utf8(base(), start(entry), end(base(), entry), isPlain(entry));
             case SET, MAP -> writeCollection(writer, bytes, entry, isExact);
             default -> DatumWriter.write(writer, unpack(bytes, entry), isExact);
         }
@@ -194,18 +218,23 @@ public sealed class PackedValues permits Row {
         return contents instanceof byte[] bytes ? is(bytes, entryOf(bytes, column), value) : moved().holds(column, value);
     }
 
-    private boolean is(byte[] bytes, int entry, Datum value) {
+    final boolean is(byte[] bytes, int entry, Datum value) {
         return switch (kind(entry)) {
-            case CONSTANT -> CONSTANTS[operand(entry)] == value;
+            case CONSTANT -> CONSTANTS[operand(entry)].equals(value);
             case SMALL_INTEGER -> value instanceof IntegerAtom integer && integer.value() == operand(entry);
             case REFERENCE -> reference(operand(entry)).equals(value);
             case INTEGER -> value instanceof IntegerAtom integer && integer.value() == word(bytes, entry, 0);
             case UUID -> value instanceof UuidAtom uuid && uuid.high() == word(bytes, entry, 0) && uuid.low() == word(bytes, entry, 1);
-            case PLAIN_STRING, STRING -> value instanceof StringAtom string && string.utf8().length == length(bytes, entry)
-                    && Arrays.equals(bytes, start(entry), end(bytes, entry), string.utf8(), 0, string.utf8().length);
+            case PLAIN_STRING, STRING -> isText(bytes, entry, value);
+            case BASE_PLAIN_STRING, BASE_STRING -> isText(base(), entry, value);
             case SET, MAP -> value.atomCount() == length(bytes, entry) && kind(entry) == MAP == value instanceof AtomMap && hasEach(bytes, entry, value, true);
             default -> unpack(bytes, entry).equals(value);
         };
+    }
+
+    private static boolean isText(byte[] payloads, int entry, Datum value) {
+        return value instanceof StringAtom string && string.utf8().length == length(payloads, entry)
+                && Arrays.equals(payloads, start(entry), end(payloads, entry), string.utf8(), 0, string.utf8().length);
     }
 
     /** Whether a column has every element or pair of a set or map, or else whether it has none of them. */
@@ -283,6 +312,8 @@ public sealed class PackedValues permits Row {
             Datum value = reference(operand(entry));
             return kind(otherEntry) == REFERENCE && value == other.reference(operand(otherEntry))
                     || value.size() <= Packing.COLLECTION_LIMIT_ELEMENTS && other.is(otherBytes, otherEntry, value);
+        } else if (isString(entry) && isString(otherEntry)) {
+            return compareStrings(payloads(bytes, entry), entry, other.payloads(otherBytes, otherEntry), otherEntry) == 0;
         } else if (kind(entry) != kind(otherEntry)) {
             return kind(otherEntry) == REFERENCE && is(bytes, entry, other.reference(operand(otherEntry)));
         } else if (kind(entry) == CONSTANT || kind(entry) == SMALL_INTEGER) {
@@ -303,17 +334,21 @@ public sealed class PackedValues permits Row {
             int entry = entryOf(bytes, column);
             int otherEntry = entryOf(otherBytes, column);
             if (isString(entry) && isString(otherEntry)) {
-                return Arrays.compareUnsigned(bytes, start(entry), end(bytes, entry), otherBytes, start(otherEntry), end(otherBytes, otherEntry));
+                return compareStrings(payloads(bytes, entry), entry, other.payloads(otherBytes, otherEntry), otherEntry);
             }
         }
         return get(column).compareTo(other.get(column));
+    }
+
+    private static int compareStrings(byte[] payloads, int entry, byte[] otherPayloads, int otherEntry) {
+        return Arrays.compareUnsigned(payloads, start(entry), end(payloads, entry), otherPayloads, start(otherEntry), end(otherPayloads, otherEntry));
     }
 
     /** The hash code of the value of a column. */
     final int hash(int column) {
         if (contents instanceof byte[] bytes && isString(entryOf(bytes, column))) {
             int entry = entryOf(bytes, column);
-            return StringAtom.hash(bytes, start(entry), end(bytes, entry));
+            return StringAtom.hash(payloads(bytes, entry), start(entry), end(payloads(bytes, entry), entry));
         }
         return get(column).hashCode();
     }
@@ -352,7 +387,7 @@ public sealed class PackedValues permits Row {
 
     final void forEachObject(Consumer<Datum> consumer) {
         PackedValues values = contents instanceof byte[] ? this : moved();
-        for (int i = values.referenceCount() - 1; i >= 0; i--) {
+        for (int i = values.referenceCount() - 1; i >= values.firstReference(); i--) {
             consumer.accept(values.reference(i));
         }
     }
@@ -370,26 +405,35 @@ public sealed class PackedValues permits Row {
         return sum;
     }
 
-    /** The heap of the arrays, which a new version copies. */
+    /** The heap of the arrays that were made for this version. */
     public final long arrayBytes() {
-        return contents instanceof byte[] bytes ? arrayBytes(bytes.length) + (others instanceof Datum[] array ? arrayBytes(Integer.BYTES * array.length) : 0)
-                : moved().arrayBytes();
+        return contents instanceof byte[] bytes ? heapBytes(bytes) + (others instanceof Datum[] array ? heapBytes(array) : 0) : moved().arrayBytes();
     }
 
-    private static long arrayBytes(int contentBytes) {
-        return (long) ARRAY_HEADER_BYTES + contentBytes + 7 & ~7;
+    static long heapBytes(byte[] bytes) {
+        return bytes == null || bytes == Packing.UNPACKED ? 0 : ARRAY_HEADER_BYTES + bytes.length + 7 & ~7;
+    }
+
+    static long heapBytes(Datum[] array) {
+        return ARRAY_HEADER_BYTES + Integer.BYTES * array.length + 7 & ~7;
+    }
+
+    /** The heap of the bytes that this has in common with an earlier or later version, through a base. */
+    final long commonBytes(PackedValues other) {
+        byte[] common = base() != null && (base() == other.base() || base() == other.contents) ? base() : other.base() == contents ? other.base() : null;
+        return heapBytes(common);
     }
 
     /** The heap that this takes without the values that are objects. */
     long ownBytes() {
-        return OBJECT_BYTES + arrayBytes();
+        return OBJECT_BYTES + arrayBytes() + heapBytes(base());
     }
 
     /** An estimate of the heap that this takes if it shares nothing, in bytes. */
     public final long footprintBytes() {
         PackedValues values = contents instanceof byte[] ? this : moved();
         long sum = values.ownBytes();
-        for (int i = values.referenceCount() - 1; i >= 0; i--) {
+        for (int i = values.referenceCount() - 1; i >= values.firstReference(); i--) {
             sum += values.reference(i).footprintBytes();
         }
         return sum;

@@ -10,7 +10,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The layout of the bytes of {@link PackedValues}: the number of values, an entry for each, and the payloads. The number and each entry take two bytes. An
+ * The layout of the bytes of {@link PackedValues}: a header, an entry for each value, and the payloads. The header and each entry take two bytes. An
  * entry has a kind and an operand, which is the offset of its payload unless the kind says otherwise. The layout is never stored or sent.
  */
 final class Packing {
@@ -26,23 +26,29 @@ final class Packing {
     /** The payload is a byte with the length, and the UTF-8. No character needs an escape in JSON. */
     static final int PLAIN_STRING = 6;
     static final int STRING = 7;
+    /** Like the last two, but the payload is in the base: the bytes of an earlier version of the row. */
+    static final int BASE_PLAIN_STRING = 8;
+    static final int BASE_STRING = 9;
     /** The payload is a byte with the number of atoms, and an entry for each. */
-    static final int SET = 8;
+    static final int SET = 10;
     /** The same, with each key followed by its value. */
-    static final int MAP = 9;
+    static final int MAP = 11;
 
-    static final Datum[] CONSTANTS = {AtomSet.EMPTY, AtomMap.EMPTY, AtomType.STRING.defaultAtom(), BooleanAtom.FALSE, BooleanAtom.TRUE};
+    static final Datum[] CONSTANTS = {AtomSet.EMPTY, AtomMap.EMPTY, AtomType.STRING.defaultAtom(), BooleanAtom.FALSE, BooleanAtom.TRUE,
+        AtomType.UUID.defaultAtom(), AtomType.REAL.defaultAtom()};
 
     static final int ENTRY_BYTES = 2;
     static final int OPERAND_LIMIT = 1 << 12;
-    static final int STRING_LIMIT_BYTES = 255;
+    /** Packing a longer string would save less than a quarter. */
+    static final int STRING_LIMIT_BYTES = 127;
     /** Larger sets and maps stay objects, so that versions share their chunks. */
     static final int COLLECTION_LIMIT_ELEMENTS = 15;
-    /** Each version of a row copies its payloads. Values that would exceed this stay objects. */
+    /** A version of a row may copy its payloads. Values that would exceed this stay objects. */
     static final int PAYLOADS_LIMIT_BYTES = 1 << 10;
-    /** With more values, operands would overflow. Then all are references, and the bytes hold only {@link #UNPACKED} in place of their number. */
+    /** With more values, operands would overflow. */
     static final int VALUES_LIMIT = 1 << 10;
-    static final int UNPACKED = VALUES_LIMIT + 1;
+    /** The bytes of values that are all references, in their order. */
+    static final byte[] UNPACKED = {};
 
     private static final int KIND_BITS = 4;
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -62,7 +68,15 @@ final class Packing {
     }
 
     static boolean isString(int entry) {
-        return kind(entry) == PLAIN_STRING || kind(entry) == STRING;
+        return kind(entry) >= PLAIN_STRING && kind(entry) <= BASE_STRING;
+    }
+
+    static boolean isPlain(int string) {
+        return kind(string) == PLAIN_STRING || kind(string) == BASE_PLAIN_STRING;
+    }
+
+    static boolean isInBase(int entry) {
+        return kind(entry) == BASE_PLAIN_STRING || kind(entry) == BASE_STRING;
     }
 
     static boolean isCollection(int entry) {
@@ -70,12 +84,25 @@ final class Packing {
     }
 
     static int payloadsBytes(byte[] bytes) {
-        return getShort(bytes, 0) == UNPACKED ? 0 : bytes.length - ENTRY_BYTES * (1 + getShort(bytes, 0));
+        return bytes == UNPACKED ? 0 : bytes.length - ENTRY_BYTES * (1 + count(bytes));
+    }
+
+    /** @param hasLongStrings whether a second copy of the strings would cost more than packing them saves */
+    static void putHeader(byte[] bytes, int count, boolean hasLongStrings) {
+        putShort(bytes, 0, count << 1 | (hasLongStrings ? 1 : 0));
+    }
+
+    static int count(byte[] bytes) {
+        return getShort(bytes, 0) >>> 1;
+    }
+
+    static boolean hasLongStrings(byte[] bytes) {
+        return bytes != UNPACKED && (bytes[0] & 1) != 0;
     }
 
     /** The entry of the value with an index. */
     static int entryOf(byte[] bytes, int index) {
-        return getShort(bytes, 0) == UNPACKED ? entry(REFERENCE, index) : getShort(bytes, ENTRY_BYTES * (1 + index));
+        return bytes == UNPACKED ? entry(REFERENCE, index) : getShort(bytes, ENTRY_BYTES * (1 + index));
     }
 
     /** The entry of an atom of a set or map. */

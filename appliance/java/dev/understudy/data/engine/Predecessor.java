@@ -74,7 +74,7 @@ public final class Predecessor {
         if (before == null) {
             unchargedBytes += CHANGE_BYTES + footprint.measure(row);
         } else if (shared != before) {
-            unchargedBytes += CHANGE_BYTES + difference(before, shared).addedBytes();
+            unchargedBytes += CHANGE_BYTES + difference(before, shared).addedBytes() + (candidates.hasSameColumns ? 0 : shared.commonBytes(before));
         } else if (!candidates.hasSameColumns) {
             unchargedBytes += row.ownBytes();
         }

@@ -10,6 +10,7 @@ import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -446,6 +447,9 @@ public final class TransactRequest {
         finder.find(table, readCondition(table));
         checkUpdate(table, columns, false);
         chargeChanges(valueBytes);
+        if (finder.count() > 1) {
+            columns.forEach(column -> Interner.markRepeated(values[column.index()]));
+        }
         for (int i = 0; i < finder.count(); i++) {
             modify(table, finder.slot(i), values, columns);
         }
@@ -455,8 +459,8 @@ public final class TransactRequest {
     /** The record also lists the elements that leave a set or a map, which the request does not. */
     private void modify(Table table, int slot, Datum[] contents, List<ColumnSchema> columns) {
         Row before = table.row(slot);
-        charge(before.arrayBytes());
         transaction.revise(table, slot, contents);
+        charge(table.row(slot).arrayBytes());
         for (ColumnSchema column : columns) {
             if (column.type().isComposite()) {
                 charge(Math.max(0, before.get(column).footprintBytes() - contents[column.index()].footprintBytes()) * TEXT_COPIES);
@@ -492,6 +496,9 @@ public final class TransactRequest {
         }
         checkUpdate(table, columns, true);
         chargeChanges(valueBytes);
+        if (finder.count() > 1) {
+            mutations.forEach(mutation -> Interner.markRepeated(mutation.argument()));
+        }
         for (int i = 0; i < finder.count(); i++) {
             int slot = finder.slot(i);
             Datum[] contents = new Datum[table.schema().columns().size()];

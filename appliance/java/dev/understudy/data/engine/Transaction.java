@@ -135,9 +135,18 @@ public final class Transaction {
     }
 
     void insert(Table table, UuidAtom uuid, Datum[] columns) {
+        insert(table, new Row(uuid, database.uuids().nextLow(), columns));
+    }
+
+    /** Inserts a row of another database with the same schema, without copying it. Its UUID must be unused. */
+    public void insert(TableSchema tableSchema, Row row) {
+        insert(database.table(tableSchema), row);
+    }
+
+    private void insert(Table table, Row row) {
         int slot = table.allocate();
         edits(table).add(new RowEdit(table, slot, null));
-        table.put(slot, new Row(uuid, database.uuids().nextLow(), columns));
+        table.put(slot, row);
     }
 
     /**
@@ -154,9 +163,9 @@ public final class Transaction {
     void modify(Table table, int slot, Datum[] columns) {
         RowEdit edit = edit(table, slot);
         Row now = edit.after();
-        // The arrays of the new version may be larger than the allowance for a row.
-        allowedRows -= now.arrayBytes() / TransactRequest.CHANGED_ROW_BYTES;
         put(edit, now.with(columns).sharedWith(edit.before != null ? edit.before : now), columns);
+        // The arrays of the new version may be larger than the allowance for a row.
+        allowedRows -= edit.after().arrayBytes() / TransactRequest.CHANGED_ROW_BYTES;
     }
 
     /** As {@link #modify}, for a row that may change many times: it is compared with its old version only once, by the commit. */
@@ -217,9 +226,7 @@ public final class Transaction {
         restoring = true;
         Table table = database.table(tableSchema);
         if (now == null) {
-            int slot = table.allocate();
-            edits(table).add(new RowEdit(table, slot, null));
-            table.put(slot, then);
+            insert(table, then);
             return;
         }
         int slot = table.slotOf(now.uuid());

@@ -7,18 +7,24 @@ import java.util.function.Consumer;
  * a string that does not look like a word is quoted.
  */
 public abstract sealed class Atom implements Datum permits IntegerAtom, RealAtom, BooleanAtom, StringAtom, UuidAtom {
-    /** Fills padding. Threads may race for it, which costs a saving at most. */
-    private boolean isRepeated;
+    /** What the copies in rows have cost so far, up to the size of an object. Fills padding. Threads may race for it, which costs a saving at most. */
+    private byte copiedBytes;
 
     Atom() {}
 
-    /** Whether an {@link Interner} has handed this out again, so that a reference to it is likely to be cheaper than a copy. */
+    /** Whether rows should refer to this instead of copying it, because further copies are likely. */
     public final boolean isRepeated() {
-        return isRepeated;
+        return copiedBytes >= StringAtom.OBJECT_BYTES;
     }
 
     final void markRepeated() {
-        isRepeated = true;
+        countCopy(StringAtom.OBJECT_BYTES);
+    }
+
+    final void countCopy(int bytes) {
+        if (!isRepeated()) {
+            copiedBytes = (byte) Math.min(copiedBytes + bytes, StringAtom.OBJECT_BYTES);
+        }
     }
 
     /** Order among atoms of the same type. */

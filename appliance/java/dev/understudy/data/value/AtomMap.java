@@ -95,7 +95,7 @@ public final class AtomMap implements Datum {
         return null;
     }
 
-    /** Whether an {@link Interner} has handed this out again. */
+    /** Whether this is {@linkplain Interner#markRepeated repeated}. */
     public boolean isRepeated() {
         return isRepeated;
     }

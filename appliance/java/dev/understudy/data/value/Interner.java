@@ -34,15 +34,23 @@ public final class Interner {
         int place = place(hash);
         Datum earlier = seen[place];
         if (earlier != null && hashes[place] == hash && earlier.equals(datum)) {
-            if (earlier instanceof Atom atom) {
-                atom.markRepeated();
-            } else if (earlier instanceof AtomMap map) {
-                map.markRepeated();
-            }
+            markRepeated(earlier);
             return (T) earlier;
         }
         remember(place, hash, datum);
         return datum;
+    }
+
+    /** Has rows refer to a value, or to the elements of a set, instead of copying it. */
+    public static void markRepeated(Datum datum) {
+        if (datum instanceof Atom atom) {
+            atom.markRepeated();
+        } else if (datum instanceof AtomSet) {
+            datum.forEachAtom(Atom::markRepeated);
+        } else if (datum instanceof AtomMap map && !map.isRepeated()) {
+            map.markRepeated();
+            map.forEachAtom(Atom::markRepeated);
+        }
     }
 
     /**
@@ -55,7 +63,7 @@ public final class Interner {
         int hash = StringAtom.hash(hashAndPlain);
         int place = place(hash);
         if (hashes[place] == hash && seen[place] instanceof StringAtom earlier && earlier.is(text, from, to, hashAndPlain)) {
-            earlier.markRepeated();
+            earlier.countCopy(to - from);
             return earlier;
         }
         StringAtom string = StringAtom.copyOf(text, from, to, hashAndPlain);
@@ -79,6 +87,9 @@ public final class Interner {
             bytes += datum.footprintBytes() - (earlier == null ? 0 : earlier.footprintBytes());
             hashes[place] = hash;
             seen[place] = datum;
+            if (datum instanceof StringAtom string) {
+                string.countCopy(string.utf8().length);
+            }
         }
     }
 }

@@ -8,6 +8,9 @@ import java.util.Arrays;
 
 /** A string, kept as UTF-8: ordered by its bytes, which is the order of its code points. */
 public final class StringAtom extends Atom {
+    /** What a string takes as an object, beside its text. */
+    public static final int OBJECT_BYTES = 40;
+
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     static final StringAtom EMPTY = new StringAtom(new byte[0], true);
@@ -104,7 +107,7 @@ public final class StringAtom extends Atom {
 
     @Override
     public long footprintBytes() {
-        return utf8.length == 0 ? 0 : 24L + (16 + utf8.length + 7 & ~7);
+        return utf8.length == 0 ? 0 : (long) OBJECT_BYTES + (utf8.length + 7 & ~7);
     }
 
     @Override

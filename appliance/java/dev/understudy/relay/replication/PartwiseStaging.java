@@ -80,7 +80,7 @@ public final class PartwiseStaging {
         Database corrected = new Database(database.schema(), uuids);
         Transaction transaction = new Transaction(corrected);
         for (TableSchema table : database.schema().tables()) {
-            database.forEachRow(table, row -> transaction.insert(table, row.uuid(), row.copyColumns()));
+            database.forEachRow(table, row -> transaction.insert(table, row));
         }
         transaction.commit();
         return corrected;

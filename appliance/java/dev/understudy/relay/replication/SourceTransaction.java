@@ -41,11 +41,11 @@ public final class SourceTransaction {
 
                 @Override
                 public void modify(TableSchema table, UuidAtom uuid, Datum[] columns) {
+                    transaction.modify(table, uuid, columns);
                     copiedBytes += database.row(table, uuid).arrayBytes();
                     if (copiedBytes > copyLimitBytes) {
                         throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the changed rows need more than " + copyLimitBytes + " bytes of memory");
                     }
-                    transaction.modify(table, uuid, columns);
                 }
 
                 @Override

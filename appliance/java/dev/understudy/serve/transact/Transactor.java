@@ -253,7 +253,7 @@ public final class Transactor {
             }
         }
         // Records name their clients when there is an archive, which holds the text of all removed values several times.
-        if (journal.namesClients() && Footprint.retainedBy(changes) > budget.partBytes()) {
+        if (journal.namesClients() && Footprint.ofRemovedValues(changes) > budget.partBytes()) {
             return "the transaction deletes or overwrites more than the " + budget.partBytes() + " bytes that can be archived at a time; change fewer rows";
         }
         long roomBytes = budget.dataLimitBytes() - budget.bytes(Use.DATA);

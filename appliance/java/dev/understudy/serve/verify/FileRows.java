@@ -1,6 +1,5 @@
 package dev.understudy.serve.verify;
 
-import dev.understudy.data.engine.Row;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
@@ -9,6 +8,7 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
+import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.record.Pace;
 import dev.understudy.store.record.RowReader;
@@ -169,7 +169,7 @@ final class FileRows {
         /** Gives up buckets until the rest takes half the limit. The other half is for the rows that come before the next call. */
         private void shrink() {
             long[] sizes = new long[Buckets.COUNT];
-            held.forEach((key, columns) -> sizes[Buckets.of(key.uuid())] += ENTRY_BYTES + new Row(key.uuid(), 0, columns).footprintBytes());
+            held.forEach((key, columns) -> sizes[Buckets.of(key.uuid())] += ENTRY_BYTES + new RowDelta(key.table(), key.uuid(), null, columns).footprintBytes());
             changed.forEach((key, text) -> sizes[Buckets.of(key.uuid())] += ENTRY_BYTES + (long) HEAP_PER_TEXT_BYTES * text.length);
             int end = buckets.nextSetBit(0) + 1;
             for (long total = sizes[end - 1]; end < Buckets.COUNT && total + sizes[end] <= limitBytes / 2; end++) {

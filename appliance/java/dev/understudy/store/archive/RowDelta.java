@@ -3,7 +3,6 @@ package dev.understudy.store.archive;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.RowChange;
-import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Atom;
@@ -25,18 +24,14 @@ public record RowDelta(TableSchema table, UuidAtom uuid, Datum[] removed, Datum[
     /** The record, its UUID and the headers of its arrays. */
     private static final int OWN_BYTES = 96;
 
-    /** The rows whose persistent columns a transaction changed, table by table. */
+    /** The rows whose persistent columns a transaction changed, table by table. A long list unpacks a row on each access, so it takes little memory. */
     public static List<RowDelta> of(Changes changes) {
-        List<RowDelta> deltas = new ArrayList<>();
-        for (TableChanges table : changes.tables()) {
-            for (RowChange row : table.rows()) {
-                RowDelta delta = between(table.table(), row.uuid(), columns(row.before(), row), columns(row.after(), row));
-                if (delta != null) {
-                    deltas.add(delta);
-                }
-            }
-        }
-        return deltas;
+        return new UnpackingDeltas(changes);
+    }
+
+    /** Null if no persistent column differs. */
+    static RowDelta of(TableSchema table, RowChange row) {
+        return between(table, row.uuid(), columns(row.before(), row), columns(row.after(), row));
     }
 
     /** The columns of one of the versions of a row. Those that a modification keeps are not unpacked. */

@@ -11,6 +11,7 @@ import dev.understudy.store.record.PositionText;
 import dev.understudy.store.record.RecordFile;
 import dev.understudy.store.record.TransactionVisitor;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
@@ -89,7 +90,7 @@ public final class DiscardedFile implements AutoCloseable {
         private long dateMs;
         private String comment = "";
         private Position position;
-        private List<RowDifference> changes = List.of();
+        private final List<RowDifference> changes = new ArrayList<>();
 
         @Override
         public void date(long time) {
@@ -111,7 +112,7 @@ public final class DiscardedFile implements AutoCloseable {
             text.seek(from);
             remark.position = PositionText.statedBy(text);
             text.seek(from);
-            remark.changes = rows.follow(text, null);
+            rows.follow(text, null, remark.changes::add);
             return remark;
         } catch (JsonException e) {
             throw new OvsdbException(ErrorTag.SYNTAX_ERROR, path + ": a record is malformed (" + e.getMessage() + "); replay cannot continue past it");

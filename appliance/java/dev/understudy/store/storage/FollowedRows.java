@@ -1,6 +1,7 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Row;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.schema.DatabaseSchema;
@@ -13,11 +14,10 @@ import dev.understudy.store.record.RecordFile;
 import dev.understudy.store.record.RowReader;
 import dev.understudy.store.record.RowVisitor;
 import dev.understudy.store.record.TransactionVisitor;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Some rows of a database, followed through records without the rest of it. Used by one thread. */
 final class FollowedRows {
@@ -25,7 +25,7 @@ final class FollowedRows {
 
     private final DatabaseSchema schema;
     private final RowReader reader;
-    private final Map<TableSchema, Map<UuidAtom, Datum[]>> rows = new HashMap<>();
+    private final Map<TableSchema, Map<UuidAtom, Row>> rows = new HashMap<>();
 
     FollowedRows(DatabaseSchema schema) {
         this.schema = schema;
@@ -40,7 +40,7 @@ final class FollowedRows {
             if (!wanted.isEmpty()) {
                 table.forEach(row -> {
                     if (wanted.contains(row.uuid())) {
-                        followed.ofTable(table.schema()).put(row.uuid(), row.copyColumns());
+                        followed.ofTable(table.schema()).put(row.uuid(), row);
                     }
                 });
             }
@@ -49,7 +49,7 @@ final class FollowedRows {
     }
 
     /** The rows of a table that are there. */
-    Map<UuidAtom, Datum[]> ofTable(TableSchema table) {
+    Map<UuidAtom, Row> ofTable(TableSchema table) {
         return rows.computeIfAbsent(table, key -> new HashMap<>());
     }
 
@@ -57,11 +57,10 @@ final class FollowedRows {
      * Follows a record.
      *
      * @param names the rows that are of interest, or null when all are
-     * @return what it did to them, in its order
+     * @param done gets what it did to them, in its order
      * @throws OvsdbException when it does not fit the schema
      */
-    List<RowDifference> follow(JsonReader record, Map<TableSchema, Set<UuidAtom>> names) {
-        List<RowDifference> done = new ArrayList<>();
+    void follow(JsonReader record, Map<TableSchema, Set<UuidAtom>> names, Consumer<RowDifference> done) {
         boolean[] differences = new boolean[1];
         int start = record.position();
         RecordFile.visit(record, new TransactionVisitor() {
@@ -75,18 +74,18 @@ final class FollowedRows {
             @Override
             protected void row(TableSchema table, UuidAtom uuid, JsonReader value) {
                 if (names == null || names.getOrDefault(table, Set.of()).contains(uuid)) {
-                    done.add(follow(table, uuid, value, differences[0]));
+                    done.accept(follow(table, uuid, value, differences[0]));
                 } else {
                     value.skipValue();
                 }
             }
         });
-        return done;
     }
 
     private RowDifference follow(TableSchema table, UuidAtom uuid, JsonReader value, boolean differences) {
-        Map<UuidAtom, Datum[]> present = ofTable(table);
-        Datum[] before = present.get(uuid);
+        Map<UuidAtom, Row> present = ofTable(table);
+        Row row = present.get(uuid);
+        Datum[] before = row == null ? null : row.copyColumns();
         Datum[] after = null;
         reader.use(value);
         if (value.peek() == JsonToken.NULL) {
@@ -94,7 +93,7 @@ final class FollowedRows {
             present.remove(uuid);
         } else {
             after = before == null ? reader.readNew(table) : reader.readChanged(table, before.clone(), differences);
-            present.put(uuid, after);
+            present.put(uuid, row == null ? new Row(uuid, 0, after) : row.with(after));
         }
         return new RowDifference(table, uuid, before, after);
     }

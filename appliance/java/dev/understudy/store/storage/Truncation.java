@@ -1,12 +1,12 @@
 package dev.understudy.store.storage;
 
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Row;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonReader;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
-import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.disk.FilePaths;
 import dev.understudy.store.disk.IoErrors;
@@ -141,25 +141,24 @@ public final class Truncation implements AutoCloseable {
             }
         });
         FollowedRows followed = FollowedRows.of(memory, outdated);
-        forEachRecord(applied.index(), end.index(), record -> followed.follow(record.reader(), outdated));
+        forEachRecord(applied.index(), end.index(), record -> followed.follow(record.reader(), outdated, _ -> { }));
         return (text, afterRow) -> memory.tables().forEach(table -> {
             Set<UuidAtom> skipped = outdated.getOrDefault(table.schema(), Set.of());
             boolean[] isOpen = new boolean[1];
-            BiConsumer<UuidAtom, Datum[]> writer = (uuid, columns) -> {
+            Consumer<Row> writer = row -> {
                 if (!isOpen[0]) {
                     text.name(table.schema().encodedName()).beginObject();
                     isOpen[0] = true;
                 }
-                text.uuidName(uuid.high(), uuid.low());
-                RecordWriter.writeValues(text, table.schema(), columns);
+                RecordWriter.writeRow(text, table.schema(), row);
                 afterRow.run();
             };
             table.forEach(row -> {
                 if (touched.get(bit(row.uuid())) && !skipped.contains(row.uuid())) {
-                    writer.accept(row.uuid(), row.copyColumns());
+                    writer.accept(row);
                 }
             });
-            followed.ofTable(table.schema()).forEach(writer);
+            followed.ofTable(table.schema()).values().forEach(writer);
             if (isOpen[0]) {
                 text.endObject();
             }

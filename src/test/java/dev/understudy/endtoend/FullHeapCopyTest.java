@@ -33,10 +33,11 @@ import org.junit.jupiter.api.io.TempDir;
 class FullHeapCopyTest {
     private static final String HEAP = "-Xmx64m";
     private static final String SCHEMA = """
-            {"name":"db","version":"1.0.0","tables":{"Thing":{"isRoot":true,"columns":{"round":{"type":"integer"},"text":{"type":"string"}}}}}
+            {"name":"db","version":"1.0.0","tables":{"Thing":{"isRoot":true,"columns":{"round":{"type":"integer"},
+            "text":{"type":{"key":"string","min":0,"max":"unlimited"}}}}}}
             """;
     /** They take about 58% of the heap after its first 12 MiB. */
-    private static final int ROWS = 7_400;
+    private static final int ROWS = 7_250;
     private static final int ROWS_AT_ONCE = 50;
     private static final int TEXT_CHARS = 4_000;
     private static final String DROPPED = "the old ones do not fit into memory";
@@ -50,6 +51,7 @@ class FullHeapCopyTest {
         Path empty = DatabaseFile.create(ServerKind.PEER, directory, "b", SCHEMA);
         try (ServerProcess active = start("a", filled("a", SCHEMA, 1)); ServerProcess backup = start("b", empty, "--sync-from=" + active.remote())) {
             awaitRound(backup, 1);
+            FullHeaps.awaitNearlyFull(backup);
             active.awaitLog("b has caught up");
             control(backup, "understudy/rejoin", "--replace");
             Waiting.until(LIMIT, () -> backup.logText().split("replaced the file with a full copy", -1).length > 2, backup::tail);
@@ -95,8 +97,7 @@ class FullHeapCopyTest {
     }
 
     private static String values(int row, int round) {
-        String word = round + "-" + row + " ";
-        return "{\"round\":" + round + ",\"text\":\"" + word.repeat(TEXT_CHARS / word.length() + 1).substring(0, TEXT_CHARS) + "\"}";
+        return "{\"round\":" + round + ",\"text\":" + FullHeaps.texts(round + "-" + row, TEXT_CHARS) + "}";
     }
 
     /** A file whose rows are all in one record that is not its first, as after {@code ovsdb-client restore} on Open vSwitch. */

@@ -38,11 +38,12 @@ class FullSourceTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String HEAP = "-Xmx64m";
     /** These take 30 of the 31.2 MiB that the heap allows. */
-    private static final int ROWS = 15_000;
+    private static final int ROWS = 14_400;
     private static final int TEXT_CHARS = 1_900;
     private static final String SCHEMA = """
             {"name":"D","version":"1.0.0","tables":{"T":{"isRoot":true,"indexes":[["k"]],"columns":{
-             "k":{"type":"integer"},"mark":{"type":"string"},"spare":{"type":"integer"},"text":{"type":"string"}}}}}""".replace("\n", "");
+             "k":{"type":"integer"},"mark":{"type":"string"},"spare":{"type":"integer"},
+             "text":{"type":{"key":"string","min":0,"max":"unlimited"}}}}}}""".replace("\n", "");
     /** Long enough that setting it in all rows is too much for one transaction of a follower. */
     private static final String LONG_MARK = "m".repeat(150);
 
@@ -69,9 +70,9 @@ class FullSourceTest {
 
     /** Rows of one generation are equal but for the mark, and other generations have nothing in common. Open vSwitch hashes a UUID's first digits. */
     private Path writeSource(int generation, int count, String mark) throws IOException {
-        String rows = IntStream.range(0, count).mapToObj(k -> "\"%s\":{\"k\":%d,\"mark\":\"%s\",\"text\":\"%s\"}".formatted(
+        String rows = IntStream.range(0, count).mapToObj(k -> "\"%s\":{\"k\":%d,\"mark\":\"%s\",\"text\":%s}".formatted(
                 new UUID((long) k << 32, generation), k,
-                k == 0 || k == count - 1 ? mark : "", "%d%09d".formatted(generation, k).repeat(TEXT_CHARS / 10))).collect(Collectors.joining(","));
+                k == 0 || k == count - 1 ? mark : "", FullHeaps.texts(generation + "-" + k, TEXT_CHARS))).collect(Collectors.joining(","));
         return Files.writeString(directory.resolve("source.db"), DatabaseFile.record(SCHEMA) + DatabaseFile.record("{\"T\":{" + rows + "}}"));
     }
 
@@ -165,10 +166,11 @@ class FullSourceTest {
     void aRelayThatItsSourceOutgrows() throws IOException {
         ServerProcess relay = relay("relay", source.remote());
         await("first", relay);
+        FullHeaps.awaitNearlyFull(relay);
         try (JsonRpcClient client = source.connect()) {
             for (int k = ROWS; k < 2 * ROWS; k += 100) {
-                client.transact(IntStream.range(k, k + 100).mapToObj(n -> ",{'op':'insert','table':'T','row':{'k':%d,'text':'%s'}}"
-                        .formatted(n, "%010d".formatted(n).repeat(TEXT_CHARS / 10))).collect(Collectors.joining("", "['D'", "]")));
+                client.transact(IntStream.range(k, k + 100).mapToObj(n -> ",{'op':'insert','table':'T','row':{'k':%d,'text':%s}}"
+                        .formatted(n, FullHeaps.texts("more-" + n, TEXT_CHARS))).collect(Collectors.joining("", "['D'", "]")));
             }
             awaitTooLarge(relay);
         }

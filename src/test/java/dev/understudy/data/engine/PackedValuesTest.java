@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Random values in all their packed forms must behave as the datums do. */
 class PackedValuesTest {
     private static final int[] SIZES = {0, 1, 1, 1, 2, 3, 15, 16};
-    private static final int[] LENGTHS = {0, 1, 7, 8, 100, 255, 256};
+    private static final int[] LENGTHS = {0, 1, 7, 8, 50, 100, 127, 128};
     private static final long[] NUMBERS = {0, 1, -1, 4_095, 4_096, Long.MIN_VALUE};
 
     private final SplittableRandom random = new SplittableRandom(1);

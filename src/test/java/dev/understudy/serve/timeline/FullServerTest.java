@@ -93,7 +93,8 @@ class FullServerTest {
     private static String addSwitch(int number) {
         String ports = IntStream.range(0, PORTS_PER_SWITCH).mapToObj(port -> """
                 {'op':'insert','table':'Logical_Switch_Port','uuid-name':'p%d','row':{'name':'port-%d-%1$d','type':'of-%2$d',
-                'external_ids':['map',[['owner','%s']]]}},""".formatted(port, number, (number + "-" + port).repeat(80))).collect(Collectors.joining());
+                'external_ids':['map',[['a','a%s'],['b','b%3$s'],['c','c%3$s'],['d','d%3$s'],['e','e%3$s']]]}},"""
+                .formatted(port, number, (number + "-" + port + " ").repeat(17))).collect(Collectors.joining());
         return ports + "{'op':'insert','table':'Logical_Switch','row':{'name':'switch-" + number + "','ports':['set',["
                 + IntStream.range(0, PORTS_PER_SWITCH).mapToObj(port -> "['named-uuid','p" + port + "']").collect(Collectors.joining(",")) + "]]}}";
     }

@@ -7,6 +7,7 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.Interner;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Measures the heap that rows take. The results are upper bounds, because values may be shared in ways that are not seen here. */
@@ -128,22 +129,30 @@ public final class Footprint {
         return bytes;
     }
 
-    /** The memory that the values which a transaction deletes or overwrites take as objects. Unlike their packed size, that limits the length of their text. */
+    /** What the values that a transaction removes would take as objects. Unlike their packed size, that limits the length of their text. */
     public static long ofRemovedValues(Changes changes) {
         DatumVersions.Difference difference = new DatumVersions.Difference();
-        for (TableChanges table : changes.tables()) {
-            for (RowChange row : table.rows()) {
-                difference.add(row.isInsert() ? 0 : UNPACKED_ROW_BYTES + (long) Integer.BYTES * row.before().columnCount(), 0, 0);
-                for (int i = 0; !row.isInsert() && i < row.before().columnCount(); i++) {
-                    if (row.isDelete()) {
-                        difference.add(row.before().get(i).footprintBytes(), 0, 0);
-                    } else if (row.changes(i)) {
-                        difference.add(row.before().get(i), row.after().get(i));
-                    }
+        for (int t = 0; t < changes.tables().size(); t++) {
+            List<RowChange> rows = changes.tables().get(t).rows();
+            for (int r = 0; r < rows.size(); r++) {
+                if (!rows.get(r).isInsert()) {
+                    addUnpacked(difference, rows.get(r));
                 }
             }
         }
         return difference.removedBytes();
+    }
+
+    private static void addUnpacked(DatumVersions.Difference difference, RowChange row) {
+        int count = row.before().columnCount();
+        difference.add(UNPACKED_ROW_BYTES + (long) Integer.BYTES * count, 0, 0);
+        for (int i = 0; i < count; i++) {
+            if (row.isDelete()) {
+                difference.add(row.before().get(i).footprintBytes(), 0, 0);
+            } else if (row.changes(i)) {
+                difference.add(row.before().get(i), row.after().get(i));
+            }
+        }
     }
 
     /** The memory that the earlier versions of changed rows take. */
@@ -159,8 +168,8 @@ public final class Footprint {
 
     public static long retainedBy(Changes changes) {
         long bytes = 0;
-        for (TableChanges table : changes.tables()) {
-            bytes += retainedBy(table.rows());
+        for (int t = 0; t < changes.tables().size(); t++) {
+            bytes += retainedBy(changes.tables().get(t).rows());
         }
         return bytes;
     }

@@ -3,6 +3,7 @@ package dev.understudy.data.monitor;
 import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.engine.Changes;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.monitor.HistoryStore.Step;
 import dev.understudy.data.value.UuidAtom;
@@ -166,8 +167,9 @@ public final class OlderHistory {
         long limitBytes = Math.min(History.SIZE_LIMIT_BYTES, account.budget().partMinBytes());
         for (Commit head = history.head(); from != head; from = from.next()) {
             Commit commit = from.next();
-            if (commit.isPersistent() && from.sequence() > deletedSequence && commit.retainedBytes() - from.retainedBytes() <= limitBytes) {
-                steps.add(new Step(from.lastPersistentId(), commit.id(), commit.changes()));
+            Changes changes = commit.isPersistent() && from.sequence() > deletedSequence ? commit.changes() : null;
+            if (changes != null && commit.retainedBytes() - from.retainedBytes() <= limitBytes && Footprint.ofRemovedValues(changes) <= limitBytes) {
+                steps.add(new Step(from.lastPersistentId(), commit.id(), changes));
             }
         }
         taken = from;

@@ -93,7 +93,8 @@ final class Download {
                 Staging ready = Staging.of(served, database);
                 // The history would keep the difference whatever its size, and a backup would encode it as one record.
                 long differenceBytes = Footprint.retainedBy(ready.changes()) + Math.max(0, ready.digest().growthBytes());
-                return differenceBytes > budget.partMinBytes() ? local.serveAnew(database, id) : local.replace(ready, id);
+                boolean fits = differenceBytes <= budget.partMinBytes() && Footprint.ofRemovedValues(ready.changes().inverse()) <= budget.partMinBytes();
+                return fits ? local.replace(ready, id) : local.serveAnew(database, id);
             }, readers);
         });
     }

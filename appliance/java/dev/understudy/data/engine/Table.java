@@ -40,6 +40,8 @@ final class Table {
     private int[] strongReferences = new int[0];
     /** For each slot that the transaction has touched, the place of its edit among those of the table, from 1; else 0. */
     private int[] editNumbers = new int[0];
+    /** The place of this table among those that the transaction has touched. Otherwise it is left over from an earlier one. */
+    private int editsPlace;
     private final WeakReferrers weakReferrers = new WeakReferrers();
     private final Datum[] defaults;
     private final List<ColumnSchema> constrainedDefaults;
@@ -305,6 +307,14 @@ final class Table {
             strongReferences = Arrays.copyOf(strongReferences, editNumbers.length);
         }
         strongReferences[slot] += delta;
+    }
+
+    int editsPlace() {
+        return editsPlace;
+    }
+
+    void setEditsPlace(int place) {
+        editsPlace = place;
     }
 
     int editNumber(int slot) {

@@ -75,7 +75,8 @@ public final class TransactRequest {
     private long allowedBytes;
     /** The place of the current operation in the request, from 1. */
     private int number;
-    private final StringBuilder comment = new StringBuilder(0);
+    /** Null until there is one. */
+    private StringBuilder comment;
     private boolean durable;
     /** As in {@link #screen}. */
     private boolean isScreening;
@@ -231,7 +232,7 @@ public final class TransactRequest {
             transaction.allowRows(allowedBytes / CHANGED_ROW_BYTES);
             Changes changes = transaction.commit();
             results.endArray();
-            return new TransactOutcome.Committed(changes, comment.isEmpty() ? "" : comment.toString(), durable);
+            return new TransactOutcome.Committed(changes, comment == null ? "" : comment.toString(), durable);
         } catch (OvsdbException e) {
             e.write(results);
             results.endArray();
@@ -262,6 +263,7 @@ public final class TransactRequest {
                 operation.require(Member.COMMENT, JsonToken.STRING);
                 operation.checkMembers();
                 operation.seek(Member.COMMENT);
+                comment = comment == null ? new StringBuilder() : comment;
                 comment.append(comment.isEmpty() ? "" : "\n").append(reader.readString());
                 writeEmpty();
             }

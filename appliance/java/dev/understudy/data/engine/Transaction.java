@@ -6,6 +6,7 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.Map;
  */
 public final class Transaction {
     private final Database database;
-    private final TableEdits[] tables;
     /** The tables that were touched, in the order in which they were. */
     private final List<TableEdits> touched = new ArrayList<>(4);
     private final ReferenceIntegrity references;
@@ -68,7 +68,6 @@ public final class Transaction {
     Transaction(Database database, Effort effort) {
         this.effort = effort;
         this.database = database;
-        this.tables = new TableEdits[database.tableCount()];
         this.references = new ReferenceIntegrity(this);
     }
 
@@ -91,13 +90,15 @@ public final class Transaction {
 
     /** What was touched in a table, or null. */
     TableEdits edits(int tableIndex) {
-        return tables[tableIndex];
+        int place = database.table(tableIndex).editsPlace();
+        return place < touched.size() && touched.get(place).table.index() == tableIndex ? touched.get(place) : null;
     }
 
     private TableEdits edits(Table table) {
-        TableEdits edits = tables[table.index()];
+        TableEdits edits = edits(table.index());
         if (edits == null) {
-            edits = tables[table.index()] = new TableEdits(table);
+            edits = new TableEdits(table);
+            table.setEditsPlace(touched.size());
             touched.add(edits);
         }
         return edits;
@@ -131,7 +132,8 @@ public final class Transaction {
     }
 
     boolean isUnused(Table table, UuidAtom uuid) {
-        return table.slotOf(uuid) < 0 && (tables[table.index()] == null || tables[table.index()].findDeleted(uuid) == null);
+        TableEdits edits = edits(table.index());
+        return table.slotOf(uuid) < 0 && (edits == null || edits.findDeleted(uuid) == null);
     }
 
     void insert(Table table, UuidAtom uuid, Datum[] columns) {
@@ -326,11 +328,13 @@ public final class Transaction {
     }
 
     private Changes finish() {
-        List<TableChanges> changes = new ArrayList<>(touched.size());
+        TableChanges[] changes = new TableChanges[touched.size()];
+        int changedTables = 0;
         long atoms = 0;
         for (int t = 0; t < touched.size(); t++) {
             TableEdits edits = touched.get(t);
-            List<RowChange> rows = new ArrayList<>(edits.rows.size());
+            RowChange[] rows = new RowChange[edits.rows.size()];
+            int changedRows = 0;
             for (int r = 0; r < edits.rows.size(); r++) {
                 RowEdit edit = edits.rows.get(r);
                 Row after = edit.after();
@@ -342,19 +346,23 @@ public final class Transaction {
                         after = after.withVersion(database.uuids().nextLow());
                         edit.table.put(edit.slot, after);
                     }
-                    rows.add(new RowChange(edit.before, after));
+                    rows[changedRows++] = new RowChange(edit.before, after);
                     atoms += (after == null ? 0 : after.atomCount()) - (edit.before == null ? 0 : edit.before.atomCount());
                 }
                 if (after == null) {
                     edit.table.release(edit.slot);
                 }
             }
-            if (!rows.isEmpty()) {
+            if (changedRows > 0) {
                 database.noteChanged(edits.table.schema());
-                changes.add(new TableChanges(edits.table.schema(), rows));
+                changes[changedTables++] = new TableChanges(edits.table.schema(), listOf(rows, changedRows));
             }
         }
         database.addAtoms(atoms);
-        return changes.isEmpty() ? Changes.NONE : new Changes(changes);
+        return changedTables == 0 ? Changes.NONE : new Changes(listOf(changes, changedTables));
+    }
+
+    private static <T> List<T> listOf(T[] array, int count) {
+        return List.of(count == array.length ? array : Arrays.copyOf(array, count));
     }
 }

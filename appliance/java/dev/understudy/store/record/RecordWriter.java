@@ -53,8 +53,10 @@ public final class RecordWriter {
      * writes it. Their record must then hold whole values.
      */
     public static boolean canBeDifferences(Changes changes) {
-        for (TableChanges table : changes.tables()) {
-            for (ColumnSchema column : table.table().columns()) {
+        for (int t = 0; t < changes.tables().size(); t++) {
+            TableChanges table = changes.tables().get(t);
+            for (int c = 0; c < table.table().columns().size(); c++) {
+                ColumnSchema column = table.table().columns().get(c);
                 if (column.type().isComposite() && column.type().max() != ColumnType.UNLIMITED && exceeds(table, column)) {
                     return false;
                 }
@@ -64,7 +66,8 @@ public final class RecordWriter {
     }
 
     private static boolean exceeds(TableChanges table, ColumnSchema column) {
-        for (RowChange row : table.rows()) {
+        for (int r = 0; r < table.rows().size(); r++) {
+            RowChange row = table.rows().get(r);
             if (row.isModify() && row.changes(column.index())) {
                 Datum before = row.before().get(column.index());
                 if (column.type().difference(before, row.after().get(column.index())).size() > column.type().max()) {
@@ -77,9 +80,16 @@ public final class RecordWriter {
 
     /** Writes the tables that changed in what outlives the server. */
     public static void writeChanges(JsonWriter writer, Changes changes, boolean differences) {
-        for (TableChanges table : changes.tables()) {
+        writeChanges(writer, changes, differences, false);
+    }
+
+    /** @param isInverse whether to write what takes the changes back */
+    static void writeChanges(JsonWriter writer, Changes changes, boolean differences, boolean isInverse) {
+        for (int t = 0; t < changes.tables().size(); t++) {
+            TableChanges table = changes.tables().get(t);
             boolean open = false;
-            for (RowChange row : table.rows()) {
+            for (int r = 0; r < table.rows().size(); r++) {
+                RowChange row = table.rows().get(r);
                 if (row.isModify() && !isPersistent(table.table(), row)) {
                     continue;
                 }
@@ -87,7 +97,7 @@ public final class RecordWriter {
                     writer.name(table.table().encodedName()).beginObject();
                     open = true;
                 }
-                writeChange(writer, table.table(), row, differences);
+                writeChange(writer, table.table(), isInverse ? new RowChange(row.after(), row.before()) : row, differences);
             }
             if (open) {
                 writer.endObject();
@@ -148,7 +158,8 @@ public final class RecordWriter {
 
     public static void writeValues(JsonWriter writer, TableSchema table, Row row) {
         writer.beginObject();
-        for (ColumnSchema column : table.columns()) {
+        for (int c = 0; c < table.columns().size(); c++) {
+            ColumnSchema column = table.columns().get(c);
             if (!column.isEphemeral() && !row.isDefault(column)) {
                 row.write(writer, column, true);
             }

@@ -38,7 +38,7 @@ public final class UndoRecords {
 
     /** Writes the record that undoes a transaction. */
     public static void write(JsonWriter writer, Changes changes) {
-        RecordWriter.writeChanges(writer.put('{'), changes.inverse(), true);
+        RecordWriter.writeChanges(writer.put('{'), changes, true, true);
         writer.endObject();
     }
 

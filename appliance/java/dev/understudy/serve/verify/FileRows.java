@@ -169,7 +169,8 @@ final class FileRows {
         /** Gives up buckets until the rest takes half the limit. The other half is for the rows that come before the next call. */
         private void shrink() {
             long[] sizes = new long[Buckets.COUNT];
-            held.forEach((key, columns) -> sizes[Buckets.of(key.uuid())] += ENTRY_BYTES + new RowDelta(key.table(), key.uuid(), null, columns).footprintBytes());
+            held.forEach((key, columns) -> sizes[Buckets.of(key.uuid())] += ENTRY_BYTES
+                    + new RowDelta(key.table(), key.uuid(), null, columns).footprintBytes());
             changed.forEach((key, text) -> sizes[Buckets.of(key.uuid())] += ENTRY_BYTES + (long) HEAP_PER_TEXT_BYTES * text.length);
             int end = buckets.nextSetBit(0) + 1;
             for (long total = sizes[end - 1]; end < Buckets.COUNT && total + sizes[end] <= limitBytes / 2; end++) {

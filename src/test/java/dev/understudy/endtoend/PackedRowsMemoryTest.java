@@ -41,8 +41,9 @@ class PackedRowsMemoryTest {
     private Path file(int rows, int columns, int texts, int textChars) throws IOException {
         String schema = "{'name':'D','version':'1.0.0','tables':{'T':{'isRoot':true,'columns':{'group':{'type':'integer'},'n':{'type':'integer'},"
                 + join(columns, column -> "'c" + column + "':{'type':'string'}") + "}}}}";
-        return Files.writeString(directory.resolve("d.db"), DatabaseFile.record(schema.replace('\'', '"')) + record(rows, row -> "\"group\":"
-                + row / GROUP_ROWS + "," + join(texts, column -> "\"c" + column + "\":" + FullHeaps.text(Integer.toHexString(row * texts + column), textChars))));
+        String snapshot = record(rows, row -> "\"group\":" + row / GROUP_ROWS + ","
+                + join(texts, column -> "\"c" + column + "\":" + FullHeaps.text(Integer.toHexString(row * texts + column), textChars)));
+        return Files.writeString(directory.resolve("d.db"), DatabaseFile.record(schema.replace('\'', '"')) + snapshot);
     }
 
     private ServerProcess start(Path file, String... options) {

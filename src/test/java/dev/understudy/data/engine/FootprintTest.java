@@ -1,6 +1,7 @@
 package dev.understudy.data.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.json.JsonReader;
@@ -9,6 +10,7 @@ import dev.understudy.data.value.Atom;
 import dev.understudy.data.value.AtomMap;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
+import dev.understudy.store.archive.RowDelta;
 import dev.understudy.store.record.RecordWriter;
 import dev.understudy.store.record.TransactionReader;
 import java.lang.reflect.Field;
@@ -196,6 +198,16 @@ class FootprintTest {
         stage.play("{'op':'delete','table':'T','where':[]}");
         long bytes = Footprint.ofRemovedValues(stage.changes());
         assertTrue(textBytes < 1.2 * bytes, () -> bytes + " for " + textBytes);
+    }
+
+    @Test
+    void theDeltasOfALargeTransactionAreUnpackedOneAtATime() {
+        Stage stage = filled(Shape.MANY_STRINGS);
+        stage.play("{'op':'delete','table':'T','where':[]}");
+        List<RowChange> rows = stage.changes().tables().getFirst().rows();
+        List<RowDelta> deltas = RowDelta.of(stage.changes());
+        assertEquals(rows.stream().map(row -> List.of(row.before().copyColumns())).toList(), deltas.stream().map(row -> List.of(row.removed())).toList());
+        assertNotSame(deltas.getLast(), deltas.getLast());
     }
 
     @Test

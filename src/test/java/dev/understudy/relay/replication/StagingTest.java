@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Predecessor;
@@ -116,6 +117,15 @@ class StagingTest {
     void danglingWeakReferencesOfASourceAreLeftOut() {
         String contents = "{'T':{'" + A + "':{'initial':{'n':1,'w':['set',[['uuid','" + B + "'],['uuid','" + A + "']]]}}}}";
         assertEquals(A, text(load(differences(contents)), A, "w"));
+    }
+
+    /** A copy would double the memory of the download, and nothing would be charged for it. */
+    @Test
+    void correctingADownloadCopiesNoOtherRow() {
+        Database served = load(differences(CONTENTS));
+        PartwiseStaging staging = new PartwiseStaging(schema, uuids, new Predecessor(served.snapshot(), Reservation.unlimited(), () -> { }));
+        staging.add(differences("{'T':{'" + A + "':{'initial':{'n':1,'w':['uuid','" + C + "']}},'" + B + "':{'initial':{'n':2}}}}"));
+        assertSame(row(served, B), row(staging.finish(), B));
     }
 
     @ParameterizedTest

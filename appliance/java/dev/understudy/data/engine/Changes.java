@@ -42,7 +42,7 @@ public record Changes(List<TableChanges> tables) {
         for (int t = 0; t < inverse.length; t++) {
             List<RowChange> rows = tables.get(t).rows();
             RowChange[] back = new RowChange[rows.size()];
-            Arrays.setAll(back, r -> new RowChange(rows.get(r).after(), rows.get(r).before()));
+            Arrays.setAll(back, r -> rows.get(r).inverse());
             inverse[t] = new TableChanges(tables.get(t).table(), List.of(back));
         }
         return new Changes(List.of(inverse));

@@ -411,11 +411,11 @@ public sealed class PackedValues permits Row {
     }
 
     static long heapBytes(byte[] bytes) {
-        return bytes == null || bytes == Packing.UNPACKED ? 0 : ARRAY_HEADER_BYTES + bytes.length + 7 & ~7;
+        return bytes == null || bytes == Packing.UNPACKED ? 0 : (long) ARRAY_HEADER_BYTES + bytes.length + 7 & ~7;
     }
 
     static long heapBytes(Datum[] array) {
-        return ARRAY_HEADER_BYTES + Integer.BYTES * array.length + 7 & ~7;
+        return (long) ARRAY_HEADER_BYTES + Integer.BYTES * array.length + 7 & ~7;
     }
 
     /** The heap of the bytes that this has in common with an earlier or later version, through a base. */

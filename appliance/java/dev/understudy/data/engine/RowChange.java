@@ -46,6 +46,10 @@ public final class RowChange {
         return bits;
     }
 
+    public RowChange inverse() {
+        return new RowChange(/* before= */ after, /* after= */ before);
+    }
+
     public UuidAtom uuid() {
         return after != null ? after.uuid() : before.uuid();
     }

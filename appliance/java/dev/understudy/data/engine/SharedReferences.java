@@ -25,7 +25,8 @@ final class SharedReferences {
             hash = hash * 31 + atom.hashCode();
         }
         int place = (hash ^ hash >>> 16) & PLACES - 1;
-        if (RECENT[place] instanceof WeakReference<?> recent && recent.get() instanceof Datum[] known && areSame(known, values, from, to)) {
+        WeakReference<?> recent = RECENT[place];
+        if (recent != null && recent.get() instanceof Datum[] known && areSame(known, values, from, to)) {
             return known;
         }
         Datum[] array = Arrays.copyOfRange(values, from, to);

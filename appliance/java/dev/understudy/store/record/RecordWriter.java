@@ -97,7 +97,7 @@ public final class RecordWriter {
                     writer.name(table.table().encodedName()).beginObject();
                     open = true;
                 }
-                writeChange(writer, table.table(), isInverse ? new RowChange(row.after(), row.before()) : row, differences);
+                writeChange(writer, table.table(), isInverse ? row.inverse() : row, differences);
             }
             if (open) {
                 writer.endObject();

@@ -37,7 +37,7 @@ class FullHeapCopyTest {
             "text":{"type":{"key":"string","min":0,"max":"unlimited"}}}}}}
             """;
     /** They take about 58% of the heap after its first 12 MiB. */
-    private static final int ROWS = 7_250;
+    private static final int ROWS = 7_400;
     private static final int ROWS_AT_ONCE = 50;
     private static final int TEXT_CHARS = 4_000;
     private static final String DROPPED = "the old ones do not fit into memory";

@@ -28,9 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FileCheckMemoryTest {
     private static final int ROWS = 6_000;
     private static final int BATCH_ROWS = 50;
-    /** A row packs the first kilobyte of these values, and keeps the others as objects. */
-    private static final String CONFIG = IntStream.range(0, 9).mapToObj(key -> "['a" + key + "','ROW-" + key + "x".repeat(key < 8 ? 110 : 3_100) + "']")
-            .collect(Collectors.joining(",", "['map',[", "]]"));
+    private static final String PADDING = "x".repeat(4_000);
 
     @TempDir
     Path directory;
@@ -74,7 +72,7 @@ class FileCheckMemoryTest {
         try (ServerProcess server = ServerProcess.plan(ServerKind.OURS, directory).database(file).jvmOptions("-Xmx64m").start()) {
             Waiting.until("the server is ready", () -> Servers.control(server, "understudy/status", "--check").startsWith("ok"));
             try (JsonRpcClient client = server.connect()) {
-                forEachRow(client, row -> "{'op':'insert','table':'Switch','row':{'name':" + name(row) + ",'config':" + CONFIG.replace("ROW", "" + row) + "}}");
+                forEachRow(client, row -> "{'op':'insert','table':'Switch','row':{'name':" + name(row) + ",'config':['map',[['a','" + row + PADDING + "']]]}}");
                 Servers.control(server, "ovsdb-server/compact");
                 assertVerifies(server);
                 forEachRow(client, row -> "{'op':'mutate'," + where(row) + ",'mutations':[['config','insert',['map',[['b','1']]]]]}");

@@ -415,7 +415,7 @@ public sealed class PackedValues permits Row {
     }
 
     static long heapBytes(Datum[] array) {
-        return (long) ARRAY_HEADER_BYTES + Integer.BYTES * array.length + 7 & ~7;
+        return ARRAY_HEADER_BYTES + (long) Integer.BYTES * array.length + 7 & ~7;
     }
 
     /** The heap of the bytes that this has in common with an earlier or later version, through a base. */

@@ -18,13 +18,16 @@ public record Changes(List<TableChanges> tables) {
 
     /** Whether anything changed that outlives the server: a row came or went, or a column that is not ephemeral changed. */
     public boolean isPersistent() {
-        for (TableChanges table : tables) {
-            for (RowChange row : table.rows()) {
+        for (int t = 0; t < tables.size(); t++) {
+            TableChanges table = tables.get(t);
+            for (int r = 0; r < table.rows().size(); r++) {
+                RowChange row = table.rows().get(r);
                 if (!row.isModify()) {
                     return true;
                 }
-                for (ColumnSchema column : table.table().columns()) {
-                    if (!column.isEphemeral() && row.after().differsIn(column.index(), row.before())) {
+                for (int c = 0; c < table.table().columns().size(); c++) {
+                    ColumnSchema column = table.table().columns().get(c);
+                    if (!column.isEphemeral() && row.changes(column.index())) {
                         return true;
                     }
                 }
@@ -39,7 +42,7 @@ public record Changes(List<TableChanges> tables) {
         for (int t = 0; t < inverse.length; t++) {
             List<RowChange> rows = tables.get(t).rows();
             RowChange[] back = new RowChange[rows.size()];
-            Arrays.setAll(back, r -> new RowChange(rows.get(r).after(), rows.get(r).before()));
+            Arrays.setAll(back, r -> rows.get(r).inverse());
             inverse[t] = new TableChanges(tables.get(t).table(), List.of(back));
         }
         return new Changes(List.of(inverse));

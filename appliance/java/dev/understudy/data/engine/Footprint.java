@@ -7,16 +7,23 @@ import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.Interner;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Measures the heap that rows take. The results are upper bounds, because values may be shared in ways that are not seen here. */
 public final class Footprint {
     /** What a table needs for each row, and again for each of its indexes. */
     private static final int SLOT_BYTES = 24;
+    /** The row's place in a page, and in two arrays that grow by half. */
+    private static final int PLACE_BYTES = 16;
+    /** A row's UUID and the header of the array of its values. */
+    private static final int UNPACKED_ROW_BYTES = 48;
     private static final int RECENT_VALUES = 1 << 14;
 
     private final Datum[] recent = new Datum[RECENT_VALUES];
+    private final Object[] recentArrays = new Object[RECENT_VALUES];
     private final Consumer<Atom> atomCounter = this::discountIfRecent;
+    private final Consumer<Datum> objectCounter = this::countObject;
     private long bytes;
 
     public Footprint() {}
@@ -33,7 +40,7 @@ public final class Footprint {
 
     /** What a table needs for each row, beside the row. */
     static long slotBytes(TableSchema table) {
-        return (1L + table.indexes().size()) * SLOT_BYTES;
+        return PLACE_BYTES + (1L + table.indexes().size()) * SLOT_BYTES;
     }
 
     /** The size of one more row, without the values that it shares with those measured before. */
@@ -50,14 +57,20 @@ public final class Footprint {
 
     private void count(Row row) {
         bytes += row.ownBytes();
-        for (int i = 0; i < row.columnCount(); i++) {
-            Datum datum = row.get(i);
-            if (datum instanceof Atom atom) {
-                bytes += isRecent(atom) ? 0 : atom.footprintBytes();
-            } else if (datum instanceof AtomSet || !isRecent(datum)) {
-                bytes += datum.footprintBytes();
-                datum.forEachAtom(atomCounter);
-            }
+        row.forEachObject(objectCounter);
+        if (row.otherReferences() instanceof Datum[] array) {
+            int place = System.identityHashCode(array) & RECENT_VALUES - 1;
+            bytes -= recentArrays[place] == array ? PackedValues.heapBytes(array) : 0;
+            recentArrays[place] = array;
+        }
+    }
+
+    private void countObject(Datum datum) {
+        if (datum instanceof Atom atom) {
+            bytes += isRecent(atom) ? 0 : atom.footprintBytes();
+        } else if (datum instanceof AtomSet || !isRecent(datum)) {
+            bytes += datum.footprintBytes();
+            datum.forEachAtom(atomCounter);
         }
     }
 
@@ -84,11 +97,60 @@ public final class Footprint {
         } else if (after == null) {
             difference.add(before.footprintBytes(), 0, before.atomCount());
         } else {
-            difference.add(before.ownBytes(), after.ownBytes(), 0);
-            for (int i = 0; i < after.columnCount(); i++) {
-                if (after.differsIn(i, before)) {
-                    difference.add(before.get(i), after.get(i));
+            addModification(difference, before, after);
+        }
+    }
+
+    private static void addModification(DatumVersions.Difference difference, Row before, Row after) {
+        long commonBytes = after.commonBytes(before);
+        long addedBytes = after.ownBytes() - commonBytes;
+        // The first version with a base adds an array without adding data, which the next scan counts.
+        long removedBytes = commonBytes > 0 && before.base() == null ? addedBytes : before.ownBytes() - commonBytes;
+        DatumVersions.Difference unpacked = new DatumVersions.Difference();
+        for (int i = after.nextDifference(before, 0); i >= 0; i = after.nextDifference(before, i + 1)) {
+            if (before.object(i) != null && after.object(i) != null) {
+                difference.add(before.get(i), after.get(i));
+            } else {
+                unpacked.add(before.get(i), after.get(i));
+                removedBytes += before.objectBytes(i);
+                addedBytes += after.objectBytes(i);
+            }
+        }
+        // A value that only takes another form adds no data. A full database must still accept such a write.
+        difference.add(removedBytes, unpacked.addedBytes() > unpacked.removedBytes() ? addedBytes : Math.min(addedBytes, removedBytes), unpacked.atomCount());
+    }
+
+    /** The memory that {@link Row#copyColumns} allocates. */
+    public static long ofCopy(Row row) {
+        long bytes = (long) Integer.BYTES * row.columnCount();
+        for (int i = row.columnCount() - 1; i >= 0; i--) {
+            bytes += row.get(i).footprintBytes() - row.objectBytes(i);
+        }
+        return bytes;
+    }
+
+    /** What the values that a transaction removes would take as objects. Unlike their packed size, that limits the length of their text. */
+    public static long ofRemovedValues(Changes changes) {
+        DatumVersions.Difference difference = new DatumVersions.Difference();
+        for (int t = 0; t < changes.tables().size(); t++) {
+            List<RowChange> rows = changes.tables().get(t).rows();
+            for (int r = 0; r < rows.size(); r++) {
+                if (!rows.get(r).isInsert()) {
+                    addUnpacked(difference, rows.get(r));
                 }
+            }
+        }
+        return difference.removedBytes();
+    }
+
+    private static void addUnpacked(DatumVersions.Difference difference, RowChange row) {
+        int count = row.before().columnCount();
+        difference.add(UNPACKED_ROW_BYTES + (long) Integer.BYTES * count, 0, 0);
+        for (int i = 0; i < count; i++) {
+            if (row.isDelete()) {
+                difference.add(row.before().get(i).footprintBytes(), 0, 0);
+            } else if (row.changes(i)) {
+                difference.add(row.before().get(i), row.after().get(i));
             }
         }
     }
@@ -106,8 +168,8 @@ public final class Footprint {
 
     public static long retainedBy(Changes changes) {
         long bytes = 0;
-        for (TableChanges table : changes.tables()) {
-            bytes += retainedBy(table.rows());
+        for (int t = 0; t < changes.tables().size(); t++) {
+            bytes += retainedBy(changes.tables().get(t).rows());
         }
         return bytes;
     }
@@ -122,7 +184,7 @@ public final class Footprint {
                 Row counterpart = others == null ? null : others[i];
                 difference.add(Integer.BYTES, 0, 0);
                 if (rows[i] != null && rows[i] != counterpart) {
-                    add(difference, rows[i], counterpart != null && counterpart.uuid() == rows[i].uuid() ? counterpart : null);
+                    add(difference, rows[i], counterpart != null && counterpart.isVersionOf(rows[i]) ? counterpart : null);
                 }
             }
         }

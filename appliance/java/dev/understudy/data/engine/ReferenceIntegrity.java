@@ -53,14 +53,17 @@ final class ReferenceIntegrity {
     /** Updates the counts for all that was touched, checks them, and collects garbage. */
     void update() {
         Visitor count = this::count;
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             ReferenceColumn[] columns = edits.table.strongColumns();
-            for (RowEdit edit : edits.rows) {
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 forEachDifference(edit, columns, edit.before, edit.after(), count);
             }
         }
         checkDeleted();
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             if (!edits.table.schema().isRoot()) {
                 edits.rows.forEach(this::suspect);
             }
@@ -113,8 +116,10 @@ final class ReferenceIntegrity {
     }
 
     private void checkDeleted() {
-        for (TableEdits edits : transaction.touched()) {
-            for (RowEdit edit : edits.rows) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 int remaining = edit.after() == null ? edit.table.strongReferences(edit.slot) : 0;
                 if (remaining > 0) {
                     throw new OvsdbException(ErrorTag.REFERENTIAL_INTEGRITY_VIOLATION, "cannot delete " + edit.table.schema().name()
@@ -171,7 +176,8 @@ final class ReferenceIntegrity {
     }
 
     private boolean weakReferencesMatter() {
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             if (edits.table.weakColumns().length > 0 || edits.table.weakReferrers().total() > 0) {
                 return true;
             }
@@ -258,7 +264,7 @@ final class ReferenceIntegrity {
         if (after.size() < column.column().type().min()) {
             throw emptied(table, slot, column.column(), row, missing);
         }
-        Datum[] columns = row.copyColumns();
+        Datum[] columns = new Datum[row.columnCount()];
         columns[index] = after;
         transaction.modify(table, slot, columns);
         for (ReferenceColumn strong : table.strongColumns()) {
@@ -305,10 +311,12 @@ final class ReferenceIntegrity {
     /** After all checks: keeps track of who refers weakly to whom. */
     void settle() {
         countedLength = 0;
-        for (TableEdits edits : transaction.touched()) {
+        for (int t = 0; t < transaction.touched().size(); t++) {
+            TableEdits edits = transaction.touched().get(t);
             ReferenceColumn[] columns = edits.table.weakColumns();
             if (columns.length > 0) {
-                for (RowEdit edit : edits.rows) {
+                for (int r = 0; r < edits.rows.size(); r++) {
+                    RowEdit edit = edits.rows.get(r);
                     forEachDifference(edit, columns, edit.before, edit.after(), this::settle);
                 }
             }
@@ -342,11 +350,11 @@ final class ReferenceIntegrity {
     private static void forEachDifference(RowEdit edit, ReferenceColumn[] columns, Row before, Row after, Visitor visitor) {
         for (ReferenceColumn column : columns) {
             int index = column.column().index();
-            Datum then = before == null ? null : before.get(index);
-            Datum now = after == null ? null : after.get(index);
-            if (then == now) {
+            if (before != null && after != null ? !after.differsIn(index, before) : before == after || (before == null ? after : before).size(index) == 0) {
                 continue;
             }
+            Datum then = before == null ? null : before.get(index);
+            Datum now = after == null ? null : after.get(index);
             UuidAtom self = (before == null ? after : before).uuid();
             if (column.column().type().isMap()) {
                 visitMap(edit, column, (AtomMap) then, self, visitor, false);

@@ -10,6 +10,7 @@ import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.Datum;
+import dev.understudy.data.value.Interner;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,11 +25,13 @@ import java.util.Set;
  */
 public final class TransactRequest {
     /** What a changed row takes beside its values, until its record is written. */
-    private static final int CHANGED_ROW_BYTES = 300;
+    static final int CHANGED_ROW_BYTES = 300;
     /** How often a text exists at once, in a growing buffer and on its way from there. */
     private static final int TEXT_COPIES = 4;
     /** A part of the results ends with the operation that takes it past this much work, so that other clients get their turn. */
     private static final int PART_LIMIT_STEPS = 1 << 16;
+    private static final byte[] UUID = JsonWriter.encodeName("uuid");
+    private static final byte[] COUNT = JsonWriter.encodeName("count");
 
     /** Ends an execution whose "wait" is not satisfied. */
     private static final class Unsatisfied extends RuntimeException {
@@ -72,7 +75,8 @@ public final class TransactRequest {
     private long allowedBytes;
     /** The place of the current operation in the request, from 1. */
     private int number;
-    private final StringBuilder comment = new StringBuilder(0);
+    /** Null until there is one. */
+    private StringBuilder comment;
     private boolean durable;
     /** As in {@link #screen}. */
     private boolean isScreening;
@@ -228,7 +232,7 @@ public final class TransactRequest {
             transaction.allowRows(allowedBytes / CHANGED_ROW_BYTES);
             Changes changes = transaction.commit();
             results.endArray();
-            return new TransactOutcome.Committed(changes, comment.isEmpty() ? "" : comment.toString(), durable);
+            return new TransactOutcome.Committed(changes, comment == null ? "" : comment.toString(), durable);
         } catch (OvsdbException e) {
             e.write(results);
             results.endArray();
@@ -259,6 +263,7 @@ public final class TransactRequest {
                 operation.require(Member.COMMENT, JsonToken.STRING);
                 operation.checkMembers();
                 operation.seek(Member.COMMENT);
+                comment = comment == null ? new StringBuilder() : comment;
                 comment.append(comment.isEmpty() ? "" : "\n").append(reader.readString());
                 writeEmpty();
             }
@@ -290,7 +295,7 @@ public final class TransactRequest {
     }
 
     private void writeCount(int count) {
-        results.beginObject().name("count").value(count).endObject();
+        results.beginObject().name(COUNT).value(count).endObject();
     }
 
     private Symbol symbol(String name) {
@@ -335,7 +340,7 @@ public final class TransactRequest {
         if (context.access() != AccessControl.NONE) {
             context.access().checkInsert(table.schema(), database.row(table.schema(), uuid));
         }
-        results.beginObject().name("uuid");
+        results.beginObject().name(UUID);
         DatumWriter.writeUuid(results, uuid.high(), uuid.low());
         results.endObject();
     }
@@ -360,7 +365,8 @@ public final class TransactRequest {
 
     /** Checks what nobody gave; a value that was given was checked when it was read, and may be the default only when that is allowed. */
     private static void checkDefaults(Table table, Datum[] columns) {
-        for (ColumnSchema column : table.constrainedDefaults()) {
+        for (int c = 0; c < table.constrainedDefaults().size(); c++) {
+            ColumnSchema column = table.constrainedDefaults().get(c);
             if (columns[column.index()] == column.defaultDatum()) {
                 column.type().checkAtoms(column.defaultDatum());
             }
@@ -405,7 +411,7 @@ public final class TransactRequest {
 
     private static int compare(Row a, Row b, List<ColumnSchema> columns) {
         for (ColumnSchema column : columns) {
-            int order = a.get(column).compareTo(b.get(column));
+            int order = a.compare(column, b);
             if (order != 0) {
                 return order;
             }
@@ -443,13 +449,11 @@ public final class TransactRequest {
         finder.find(table, readCondition(table));
         checkUpdate(table, columns, false);
         chargeChanges(valueBytes);
+        if (finder.count() > 1) {
+            columns.forEach(column -> Interner.markRepeated(values[column.index()]));
+        }
         for (int i = 0; i < finder.count(); i++) {
-            int slot = finder.slot(i);
-            Datum[] contents = table.row(slot).copyColumns();
-            for (ColumnSchema column : columns) {
-                contents[column.index()] = values[column.index()];
-            }
-            modify(table, slot, contents, columns);
+            modify(table, finder.slot(i), values, columns);
         }
         writeCount(finder.count());
     }
@@ -458,6 +462,7 @@ public final class TransactRequest {
     private void modify(Table table, int slot, Datum[] contents, List<ColumnSchema> columns) {
         Row before = table.row(slot);
         transaction.revise(table, slot, contents);
+        charge(table.row(slot).arrayBytes());
         for (ColumnSchema column : columns) {
             if (column.type().isComposite()) {
                 charge(Math.max(0, before.get(column).footprintBytes() - contents[column.index()].footprintBytes()) * TEXT_COPIES);
@@ -493,12 +498,15 @@ public final class TransactRequest {
         }
         checkUpdate(table, columns, true);
         chargeChanges(valueBytes);
+        if (finder.count() > 1) {
+            mutations.forEach(mutation -> Interner.markRepeated(mutation.argument()));
+        }
         for (int i = 0; i < finder.count(); i++) {
             int slot = finder.slot(i);
-            Datum[] contents = table.row(slot).copyColumns();
+            Datum[] contents = new Datum[table.schema().columns().size()];
             for (Mutation mutation : mutations) {
                 int column = mutation.column().index();
-                contents[column] = apply(mutation, contents[column]);
+                contents[column] = apply(mutation, contents[column] != null ? contents[column] : table.row(slot).get(column));
             }
             modify(table, slot, contents, columns);
         }

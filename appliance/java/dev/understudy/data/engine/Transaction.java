@@ -4,9 +4,9 @@ import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
-import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.UuidAtom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,6 @@ import java.util.Map;
  */
 public final class Transaction {
     private final Database database;
-    private final TableEdits[] tables;
     /** The tables that were touched, in the order in which they were. */
     private final List<TableEdits> touched = new ArrayList<>(4);
     private final ReferenceIntegrity references;
@@ -69,7 +68,6 @@ public final class Transaction {
     Transaction(Database database, Effort effort) {
         this.effort = effort;
         this.database = database;
-        this.tables = new TableEdits[database.tableCount()];
         this.references = new ReferenceIntegrity(this);
     }
 
@@ -92,13 +90,15 @@ public final class Transaction {
 
     /** What was touched in a table, or null. */
     TableEdits edits(int tableIndex) {
-        return tables[tableIndex];
+        int place = database.table(tableIndex).editsPlace();
+        return place < touched.size() && touched.get(place).table.index() == tableIndex ? touched.get(place) : null;
     }
 
     private TableEdits edits(Table table) {
-        TableEdits edits = tables[table.index()];
+        TableEdits edits = edits(table.index());
         if (edits == null) {
-            edits = tables[table.index()] = new TableEdits(table);
+            edits = new TableEdits(table);
+            table.setEditsPlace(touched.size());
             touched.add(edits);
         }
         return edits;
@@ -120,7 +120,7 @@ public final class Transaction {
     /**
      * Inserts a row.
      *
-     * @param columns the contents by column index; taken over
+     * @param columns the contents by column index
      * @throws OvsdbException "duplicate uuid" when the table has a row with this UUID or had one when the transaction began
      */
     public void insert(TableSchema tableSchema, UuidAtom uuid, Datum[] columns) {
@@ -132,19 +132,29 @@ public final class Transaction {
     }
 
     boolean isUnused(Table table, UuidAtom uuid) {
-        return table.slotOf(uuid) < 0 && (tables[table.index()] == null || tables[table.index()].findDeleted(uuid) == null);
+        TableEdits edits = edits(table.index());
+        return table.slotOf(uuid) < 0 && (edits == null || edits.findDeleted(uuid) == null);
     }
 
     void insert(Table table, UuidAtom uuid, Datum[] columns) {
+        insert(table, new Row(uuid, database.uuids().nextLow(), columns));
+    }
+
+    /** Inserts a row of another database with the same schema, without copying it. Its UUID must be unused. */
+    public void insert(TableSchema tableSchema, Row row) {
+        insert(database.table(tableSchema), row);
+    }
+
+    private void insert(Table table, Row row) {
         int slot = table.allocate();
         edits(table).add(new RowEdit(table, slot, null));
-        table.put(slot, new Row(uuid, database.uuids().nextHigh(), database.uuids().nextLow(), columns));
+        table.put(slot, row);
     }
 
     /**
      * Gives a row other contents. It gets another version only when the transaction is committed.
      *
-     * @param columns the contents by column index; taken over
+     * @param columns the contents by column index, or null for a column that stays
      * @throws OvsdbException "consistency violation" when there is no such row
      */
     public void modify(TableSchema tableSchema, UuidAtom uuid, Datum[] columns) {
@@ -154,37 +164,35 @@ public final class Transaction {
 
     void modify(Table table, int slot, Datum[] columns) {
         RowEdit edit = edit(table, slot);
-        Row reference = edit.before != null ? edit.before : table.row(slot);
-        for (int i = 0; i < columns.length; i++) {
-            Datum before = reference.get(i);
-            if (columns[i] != before) {
-                columns[i] = DatumVersions.share(before, columns[i]);
-            }
-        }
-        put(edit, columns);
+        Row now = edit.after();
+        put(edit, now.with(columns).sharedWith(edit.before != null ? edit.before : now), columns);
+        // The arrays of the new version may be larger than the allowance for a row.
+        allowedRows -= edit.after().arrayBytes() / TransactRequest.CHANGED_ROW_BYTES;
     }
 
     /** As {@link #modify}, for a row that may change many times: it is compared with its old version only once, by the commit. */
     void revise(Table table, int slot, Datum[] columns) {
         RowEdit edit = edit(table, slot);
         edit.isUnshared = edit.before != null;
-        put(edit, columns);
+        put(edit, edit.after().with(columns), columns);
     }
 
-    private void put(RowEdit edit, Datum[] columns) {
+    private void put(RowEdit edit, Row next, Datum[] columns) {
         Row now = edit.after();
         long steps = Effort.ROW_STEPS;
         for (int i = 0; i < columns.length; i++) {
-            steps += columns[i] == now.get(i) ? 0 : Math.abs(columns[i].size() - now.get(i).size());
+            steps += columns[i] == null ? 0 : Math.abs(columns[i].size() - now.size(i));
         }
         effort.spend(steps);
-        edit.table.put(edit.slot, new Row(now.uuid(), now.versionHigh(), now.versionLow(), columns));
+        edit.table.put(edit.slot, next);
     }
 
     /** Makes the revised rows share what they have in common with their old versions. The checks of a commit rely on that. */
     private void shareRevised() {
-        for (TableEdits edits : touched) {
-            for (RowEdit edit : edits.rows) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 Row after = edit.isUnshared ? edit.after() : null;
                 Row shared = after == null ? null : after.sharedWith(edit.before);
                 if (shared != after) {
@@ -220,9 +228,7 @@ public final class Transaction {
         restoring = true;
         Table table = database.table(tableSchema);
         if (now == null) {
-            int slot = table.allocate();
-            edits(table).add(new RowEdit(table, slot, null));
-            table.put(slot, then);
+            insert(table, then);
             return;
         }
         int slot = table.slotOf(now.uuid());
@@ -277,7 +283,8 @@ public final class Transaction {
     }
 
     private void checkRowCounts() {
-        for (TableEdits edits : touched) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
             checkRowCount(edits.table.schema(), edits.table.rowCount());
         }
     }
@@ -290,12 +297,14 @@ public final class Transaction {
     }
 
     private void checkIndexes() {
-        for (TableEdits edits : touched) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
             Table table = edits.table;
             if (table.indexCount() == 0) {
                 continue;
             }
-            for (RowEdit edit : edits.rows) {
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 Row after = edit.after();
                 for (int i = 0; after != null && i < table.indexCount(); i++) {
                     if (edit.before == null || keyChanged(table, i, edit.before, after)) {
@@ -311,7 +320,7 @@ public final class Transaction {
 
     private static boolean keyChanged(Table table, int index, Row before, Row after) {
         for (int column : table.indexColumns(index)) {
-            if (before.get(column) != after.get(column)) {
+            if (after.differsIn(column, before)) {
                 return true;
             }
         }
@@ -319,33 +328,41 @@ public final class Transaction {
     }
 
     private Changes finish() {
-        List<TableChanges> changes = new ArrayList<>(touched.size());
+        TableChanges[] changes = new TableChanges[touched.size()];
+        int changedTables = 0;
         long atoms = 0;
-        for (TableEdits edits : touched) {
-            List<RowChange> rows = new ArrayList<>(edits.rows.size());
-            for (RowEdit edit : edits.rows) {
+        for (int t = 0; t < touched.size(); t++) {
+            TableEdits edits = touched.get(t);
+            RowChange[] rows = new RowChange[edits.rows.size()];
+            int changedRows = 0;
+            for (int r = 0; r < edits.rows.size(); r++) {
+                RowEdit edit = edits.rows.get(r);
                 Row after = edit.after();
                 edit.table.setEditNumber(edit.slot, 0);
                 if (edit.before != null && after != null && after.sameContents(edit.before)) {
                     edit.table.put(edit.slot, edit.before);
                 } else if (edit.before != null || after != null) {
                     if (edit.before != null && after != null && !restoring) {
-                        after = after.withVersion(database.uuids().nextHigh(), database.uuids().nextLow());
+                        after = after.withVersion(database.uuids().nextLow());
                         edit.table.put(edit.slot, after);
                     }
-                    rows.add(new RowChange(edit.before, after));
+                    rows[changedRows++] = new RowChange(edit.before, after);
                     atoms += (after == null ? 0 : after.atomCount()) - (edit.before == null ? 0 : edit.before.atomCount());
                 }
                 if (after == null) {
                     edit.table.release(edit.slot);
                 }
             }
-            if (!rows.isEmpty()) {
+            if (changedRows > 0) {
                 database.noteChanged(edits.table.schema());
-                changes.add(new TableChanges(edits.table.schema(), rows));
+                changes[changedTables++] = new TableChanges(edits.table.schema(), listOf(rows, changedRows));
             }
         }
         database.addAtoms(atoms);
-        return changes.isEmpty() ? Changes.NONE : new Changes(changes);
+        return changedTables == 0 ? Changes.NONE : new Changes(listOf(changes, changedTables));
+    }
+
+    private static <T> List<T> listOf(T[] array, int count) {
+        return List.of(count == array.length ? array : Arrays.copyOf(array, count));
     }
 }

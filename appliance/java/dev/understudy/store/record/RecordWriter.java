@@ -8,6 +8,7 @@ import dev.understudy.data.engine.TableChanges;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.ColumnType;
+import dev.understudy.data.schema.DatumWriter;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 
@@ -52,8 +53,10 @@ public final class RecordWriter {
      * writes it. Their record must then hold whole values.
      */
     public static boolean canBeDifferences(Changes changes) {
-        for (TableChanges table : changes.tables()) {
-            for (ColumnSchema column : table.table().columns()) {
+        for (int t = 0; t < changes.tables().size(); t++) {
+            TableChanges table = changes.tables().get(t);
+            for (int c = 0; c < table.table().columns().size(); c++) {
+                ColumnSchema column = table.table().columns().get(c);
                 if (column.type().isComposite() && column.type().max() != ColumnType.UNLIMITED && exceeds(table, column)) {
                     return false;
                 }
@@ -63,8 +66,9 @@ public final class RecordWriter {
     }
 
     private static boolean exceeds(TableChanges table, ColumnSchema column) {
-        for (RowChange row : table.rows()) {
-            if (row.isModify() && row.after().differsIn(column.index(), row.before())) {
+        for (int r = 0; r < table.rows().size(); r++) {
+            RowChange row = table.rows().get(r);
+            if (row.isModify() && row.changes(column.index())) {
                 Datum before = row.before().get(column.index());
                 if (column.type().difference(before, row.after().get(column.index())).size() > column.type().max()) {
                     return true;
@@ -76,9 +80,16 @@ public final class RecordWriter {
 
     /** Writes the tables that changed in what outlives the server. */
     public static void writeChanges(JsonWriter writer, Changes changes, boolean differences) {
-        for (TableChanges table : changes.tables()) {
+        writeChanges(writer, changes, differences, false);
+    }
+
+    /** @param isInverse whether to write what takes the changes back */
+    static void writeChanges(JsonWriter writer, Changes changes, boolean differences, boolean isInverse) {
+        for (int t = 0; t < changes.tables().size(); t++) {
+            TableChanges table = changes.tables().get(t);
             boolean open = false;
-            for (RowChange row : table.rows()) {
+            for (int r = 0; r < table.rows().size(); r++) {
+                RowChange row = table.rows().get(r);
                 if (row.isModify() && !isPersistent(table.table(), row)) {
                     continue;
                 }
@@ -86,7 +97,7 @@ public final class RecordWriter {
                     writer.name(table.table().encodedName()).beginObject();
                     open = true;
                 }
-                writeChange(writer, table.table(), row, differences);
+                writeChange(writer, table.table(), isInverse ? row.inverse() : row, differences);
             }
             if (open) {
                 writer.endObject();
@@ -96,7 +107,7 @@ public final class RecordWriter {
 
     private static boolean isPersistent(TableSchema table, RowChange change) {
         for (ColumnSchema column : table.columns()) {
-            if (!column.isEphemeral() && change.after().differsIn(column.index(), change.before())) {
+            if (!column.isEphemeral() && change.changes(column.index())) {
                 return true;
             }
         }
@@ -104,22 +115,24 @@ public final class RecordWriter {
     }
 
     private static void writeChange(JsonWriter writer, TableSchema table, RowChange change, boolean differences) {
-        writer.uuidName(change.uuid().high(), change.uuid().low());
+        Row row = change.isDelete() ? change.before() : change.after();
+        writer.uuidName(row.uuidHigh(), row.uuidLow());
         if (change.isDelete()) {
             writer.nullValue();
             return;
         } else if (change.isInsert()) {
-            writeValues(writer, table, change.after());
+            writeValues(writer, table, row);
             return;
         }
         writer.beginObject();
         for (ColumnSchema column : table.columns()) {
-            if (!column.isEphemeral() && change.after().differsIn(column.index(), change.before())) {
-                Datum before = change.before().get(column.index());
-                Datum after = change.after().get(column.index());
-                writer.name(column.encodedName());
-                boolean difference = differences && RowReader.isDifference(column, before);
-                ExactDatumWriter.write(writer, column.type(), difference ? column.type().difference(before, after) : after);
+            if (column.isEphemeral() || !change.changes(column.index())) {
+                continue;
+            }
+            if (differences && column.type().isComposite() && !change.before().isDefault(column)) {
+                DatumWriter.writeExact(writer.name(column.encodedName()), column.type().difference(change.before().get(column), row.get(column)));
+            } else {
+                row.write(writer, column, true);
             }
         }
         writer.endObject();
@@ -127,7 +140,7 @@ public final class RecordWriter {
 
     /** Writes a row as an insertion: its name, and the values that outlive the server and are not the default. */
     public static void writeRow(JsonWriter writer, TableSchema table, Row row) {
-        writer.uuidName(row.uuid().high(), row.uuid().low());
+        writer.uuidName(row.uuidHigh(), row.uuidLow());
         writeValues(writer, table, row);
     }
 
@@ -145,11 +158,10 @@ public final class RecordWriter {
 
     public static void writeValues(JsonWriter writer, TableSchema table, Row row) {
         writer.beginObject();
-        for (ColumnSchema column : table.columns()) {
-            Datum datum = row.get(column.index());
-            if (!column.isEphemeral() && datum != column.defaultDatum() && !datum.equals(column.defaultDatum())) {
-                writer.name(column.encodedName());
-                ExactDatumWriter.write(writer, column.type(), datum);
+        for (int c = 0; c < table.columns().size(); c++) {
+            ColumnSchema column = table.columns().get(c);
+            if (!column.isEphemeral() && !row.isDefault(column)) {
+                row.write(writer, column, true);
             }
         }
         writer.endObject();

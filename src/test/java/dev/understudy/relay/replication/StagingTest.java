@@ -1,11 +1,13 @@
 package dev.understudy.relay.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.understudy.base.memory.Reservation;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Predecessor;
@@ -55,7 +57,7 @@ class StagingTest {
     }
 
     private static Changes apply(Database database, TableUpdates update) {
-        return SourceTransaction.apply(database, List.of(update));
+        return SourceTransaction.apply(database, List.of(update), Long.MAX_VALUE);
     }
 
     private Row row(Database database, String uuid) {
@@ -74,7 +76,7 @@ class StagingTest {
         List<RowChange> changes = staging.changes().tables().getFirst().rows();
         assertEquals(3, changes.size());
         Row a = row(staging.database(), A);
-        assertSame(row(before, A).get(table.column("s")), a.get(table.column("s")));
+        assertFalse(a.differsIn(table.column("s").index(), row(before, A)));
         assertEquals(IntegerAtom.of(7), a.get(table.column("n")));
         assertNotSame(row(before, A), a);
         assertNull(row(staging.database(), B));
@@ -117,6 +119,15 @@ class StagingTest {
         assertEquals(A, text(load(differences(contents)), A, "w"));
     }
 
+    /** A copy would double the memory of the download, and nothing would be charged for it. */
+    @Test
+    void correctingADownloadCopiesNoOtherRow() {
+        Database served = load(differences(CONTENTS));
+        PartwiseStaging staging = new PartwiseStaging(schema, uuids, new Predecessor(served.snapshot(), Reservation.unlimited(), () -> { }));
+        staging.add(differences("{'T':{'" + A + "':{'initial':{'n':1,'w':['uuid','" + C + "']}},'" + B + "':{'initial':{'n':2}}}}"));
+        assertSame(row(served, B), row(staging.finish(), B));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {
         "{'T':{'" + A + "':{'insert':{'n':5}}}}", "{'T':{'" + C + "':{'modify':{'n':5}}}}", "{'T':{'" + C + "':{'delete':null}}}",
@@ -143,6 +154,16 @@ class StagingTest {
         assertThrows(OvsdbException.class, () -> apply(database, differences(update)));
         assertSame(a, row(database, A));
         assertEquals(2, database.rowCount(table));
+    }
+
+    @Test
+    void anUpdateThatCopiesTooMuchIsRefusedAndChangesNothing() {
+        Database database = load(differences(CONTENTS));
+        Row a = row(database, A);
+        List<TableUpdates> update = List.of(differences("{'T':{'" + A + "':{'modify':{'n':8}},'" + B + "':{'modify':{'n':9}}}}"));
+        String error = assertThrows(OvsdbException.class, () -> SourceTransaction.apply(database, update, a.arrayBytes())).getMessage();
+        assertEquals("resources exhausted: the changed rows need more than " + a.arrayBytes() + " bytes of memory", error);
+        assertSame(a, row(database, A));
     }
 
     @ParameterizedTest

@@ -57,6 +57,7 @@ final class TimelineCommands {
     List<Option> options() {
         return Stream.concat(VALUES.stream().map(name -> Option.required(name, value -> give(name, value))),
                 Stream.of(Option.flag("yes", () -> isConfirmed = true), Option.flag("keep-later", () -> passed.add("--keep-later")),
+                        Option.flag("summary", () -> passed.add("--summary")),
                         Option.flag("prune", () -> prunes = true))).map(Option::yielding).toList();
     }
 

@@ -18,9 +18,23 @@ record TopSample(long takenNs, String server, List<Database> databases, long ses
      * @param replies how many transactions took how long until now, by the classes of {@link Durations}
      */
     record Database(@JsonProperty("database") String name, String role, @JsonProperty("ready") boolean isReady, String state,
-            @JsonSetter(nulls = Nulls.AS_EMPTY) String trouble, long commits, long[] replies, long monitors, long fileBytes, List<Follower> followers) {
+            @JsonSetter(nulls = Nulls.AS_EMPTY) String trouble, long commits, long[] replies, long monitors, long fileBytes, List<Follower> followers,
+            List<Table> tables) {
         Database {
             replies = Arrays.copyOf(replies == null ? new long[0] : replies, Durations.CLASSES);
+        }
+    }
+
+    /** All figures but {@code rows} are counters. */
+    record Table(@JsonProperty("table") String name, long rows, long writes, long inserted, long updated, long deleted, long addedBytes, long removedBytes) {
+        /** What has happened since an earlier sample, which may be null. A schema conversion restarts the counters. */
+        Table since(Table before) {
+            return before == null || before.writes > writes ? this : new Table(name, rows, writes - before.writes, inserted - before.inserted,
+                    updated - before.updated, deleted - before.deleted, addedBytes - before.addedBytes, removedBytes - before.removedBytes);
+        }
+
+        long changedRows() {
+            return inserted + updated + deleted;
         }
     }
 

@@ -16,6 +16,7 @@ public final class ClientIdentity {
     /** Enough for a client behind three relays. */
     private static final int CLAIM_LIMIT_FIELDS = 10;
     private static final Pattern FIELD = Pattern.compile("(?:^| )([a-z-]{1,64})=([^=]*?)(?= [a-z-]{1,64}=|$)");
+    private static final Pattern PROCESS_ID = Pattern.compile(" (?:" + CLAIMED + ")*pid=\\d+(?= [a-z-]+=|$)");
 
     private ClientIdentity() {
     }
@@ -44,6 +45,11 @@ public final class ClientIdentity {
             fields.putIfAbsent(field.group(1), field.group(2));
         }
         return fields;
+    }
+
+    /** The same for all runs of a program, also behind relays. An address has no port, so it already is the same for all connections. */
+    public static String withoutProcessId(String identity) {
+        return identity.contains("pid=") ? PROCESS_ID.matcher(identity).replaceAll("") : identity;
     }
 
     /** Whether a client is meant by the value of any field, or by {@code FIELD=VALUE}. */

@@ -23,14 +23,16 @@ public final class ChangeDigest {
     private static final Comparator<Touched> BY_REFERENCES = Comparator.comparingInt(one -> one.changes().table().referenceRank());
 
     private final Touched[] touched;
+    private final TableVolume[] volumes;
     private final DatumVersions.Difference difference = new DatumVersions.Difference();
     private EphemeralTag tag;
 
     private ChangeDigest(Changes changes) {
         List<TableChanges> tables = changes.tables();
         touched = new Touched[tables.size()];
+        volumes = new TableVolume[tables.size()];
         for (int i = 0; i < touched.length; i++) {
-            touched[i] = touched(tables.get(i));
+            digest(i, tables.get(i));
         }
         if (touched.length > 1) {
             Arrays.sort(touched, BY_REFERENCES);
@@ -41,13 +43,16 @@ public final class ChangeDigest {
         return new ChangeDigest(changes);
     }
 
-    private Touched touched(TableChanges table) {
-        boolean membership = false;
-        long columns = 0;
+    private void digest(int place, TableChanges table) {
         List<RowChange> rows = table.rows();
+        difference.add((long) rows.size() * ROW_CHANGE_BYTES, (long) rows.size() * ROW_CHANGE_BYTES, 0);
+        long addedBefore = difference.addedBytes();
+        long removedBefore = difference.removedBytes();
+        int inserted = 0;
+        int deleted = 0;
+        long columns = 0;
         for (int r = 0; r < rows.size(); r++) {
             RowChange row = rows.get(r);
-            difference.add(ROW_CHANGE_BYTES, ROW_CHANGE_BYTES, 0);
             Footprint.add(difference, row.before(), row.after());
             if (!table.table().ephemeralColumns().isEmpty()) {
                 tag = EphemeralTag.after(tag, table.table(), row);
@@ -59,11 +64,20 @@ public final class ChangeDigest {
                     }
                 }
                 columns |= Commit.bit(ColumnSchema.VERSION_INDEX);
+            } else if (row.isInsert()) {
+                inserted++;
             } else {
-                membership = true;
+                deleted++;
             }
         }
-        return new Touched(table, membership, columns);
+        touched[place] = new Touched(table, inserted + deleted > 0, columns);
+        volumes[place] = new TableVolume(table.table(), 1, inserted, rows.size() - inserted - deleted, deleted, difference.addedBytes() - addedBefore,
+                difference.removedBytes() - removedBefore);
+    }
+
+    /** One for each table that changed. The caller must not modify the array. */
+    public TableVolume[] volumes() {
+        return volumes;
     }
 
     Touched[] touched() {

@@ -70,21 +70,12 @@ public final class History {
     }
 
     /**
-     * Appends a transaction that was just committed. Called by the writer.
-     *
-     * @param persistent whether it changed more than ephemeral columns, so that its id is found in the file too
-     */
-    public Commit append(UuidAtom id, Changes changes, boolean persistent, Provenance provenance) {
-        return append(head.following(id, ChangeDigest.of(changes), persistent, true, tagsIds, provenance));
-    }
-
-    /**
-     * Appends what turned the contents into those of another server. Called by the writer.
+     * Appends a transaction that was just committed, or what turned the contents into those of another server. Called by the writer.
      *
      * @param digest what changed, gone through already
      * @param persistent whether it changed more than ephemeral columns
      * @param exact whether no client can know the id with other contents of ephemeral columns
-     * @param provenance of a rollback; null if the changes stand for transactions that this server has missed
+     * @param provenance null if the changes stand for transactions that this server has missed
      */
     public Commit append(UuidAtom id, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
         return append(head.following(id, digest, persistent, exact, tagsIds, provenance));

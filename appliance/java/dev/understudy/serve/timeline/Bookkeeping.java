@@ -27,8 +27,9 @@ final class Bookkeeping {
     private final List<Rule> rules;
     private final Map<ColumnSchema, Mask> maintained = new HashMap<>();
     private final Map<ColumnSchema, Mask> statuses = new HashMap<>();
+    private final Map<TableSchema, List<ColumnSchema>> shown = new HashMap<>();
 
-    enum Kind { STATUS, DERIVED, UNIQUE, SIMILAR, ADDRESS }
+    enum Kind { STATUS, DERIVED, UNIQUE, SIMILAR, ADDRESS, SHOWN }
 
     private record Rule(Kind kind, String table, List<String> columns) {}
 
@@ -107,6 +108,17 @@ final class Bookkeeping {
     /** Null if the change is only bookkeeping, or is null. */
     RowDelta essence(RowDelta row) {
         return row == null ? null : RowDelta.between(row.table(), row.uuid(), essence(row.table(), row.removed()), essence(row.table(), row.added()));
+    }
+
+    /** Whether a change is to a state that operators follow, such as the binding of a port. */
+    boolean changesState(RowDelta row) {
+        return shown.computeIfAbsent(row.table(), table -> keys(table, Kind.SHOWN).stream().flatMap(List::stream).toList()).stream().anyMatch(row::concerns);
+    }
+
+    boolean changesOnlyStatus(RowDelta row) {
+        return !row.isInsert() && !row.isDelete() && row.table().columns().stream().filter(row::concerns).allMatch(column ->
+                Stream.of(row.removed(), row.added()).map(side -> status(row.table(), column).rest(side[column.index()]))
+                        .allMatch(rest -> rest == null || rest.isEmpty()));
     }
 
     private Mask status(TableSchema table, ColumnSchema column) {

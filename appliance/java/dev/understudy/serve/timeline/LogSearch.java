@@ -1,103 +1,69 @@
 package dev.understudy.serve.timeline;
 
-import dev.understudy.data.value.Datum;
-import dev.understudy.data.value.UuidAtom;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.store.archive.ArchivedTransaction;
-import dev.understudy.store.archive.Contents;
-import dev.understudy.store.archive.Point;
 import dev.understudy.store.archive.RowDelta;
-import dev.understudy.store.archive.RowKey;
 import dev.understudy.store.archive.RowParser;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.Supplier;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The command log: the last transactions that match, or those that changed one row. */
 final class LogSearch implements Archive.Visitor {
     /** A page has to come in time, even if there is nothing but bookkeeping. */
     private static final int FOLDED_LIMIT_TRANSACTIONS = 20_000;
+    /** Those of one row can be a segment apart, like the heartbeats of a chassis. */
+    private static final int FOLDED_OF_ROW_LIMIT_TRANSACTIONS = 200;
+    private static final int COUNT_BYTES = 40;
 
     private final Archive archive;
     private final Request request;
     private final Moments moments;
-    private final Supplier<Contents> present;
-    private final Bookkeeping folded;
+    private final LogScope scope;
+    private final Report.Style style;
+    private final Bookkeeping bookkeeping;
     private final List<Report.Item> newestFirst = new ArrayList<>();
-    /** Null unless rows were asked for. */
-    private RowPattern pattern;
-    private final Set<UuidAtom> rows = new HashSet<>();
     private int count;
     private int foldedCount;
     private boolean hasMore;
 
-    /** @param folded the changes to leave out; null for none */
-    LogSearch(Moments moments, Request request, Supplier<Contents> present, Bookkeeping folded) {
+    LogSearch(Moments moments, Request request, LogScope scope, Report.Style style, Bookkeeping bookkeeping) {
         this.archive = moments.archive();
         this.request = request;
         this.moments = moments;
-        this.present = present;
-        this.folded = folded;
+        this.scope = scope;
+        this.style = style;
+        this.bookkeeping = bookkeeping;
     }
 
     List<Report.Item> run() {
-        Point from = request.option("since") == null ? archive.start() : moments.since(request.option("since"));
-        Point to = request.option("until") == null ? archive.end() : moments.until(request.option("until"));
-        if (from.compareTo(to) > 0) {
-            throw new ArchiveException("--since is later than --until");
-        }
-        if (!request.operands().isEmpty()) {
-            pattern = RowPattern.parse(request.operands().getFirst());
-            findRows(from);
-        }
-        archive.scan(from, to, true, pattern == null ? null : rows.stream().map(Archive.Clue::ofRow).toList(), this);
+        scope.scan(this);
         if (hasMore) {
             newestFirst.add(new Report.Notice("limit", "earlier transactions are not shown; use --until, or raise --limit"));
-        } else if (from.equals(archive.start())) {
+        } else if (scope.reachesStart()) {
             boundary(0);
         }
         return newestFirst.reversed();
     }
 
-    /** A name may have belonged to several rows, one after the other. */
-    private void findRows(Point from) {
-        BiPredicate<RowKey, Datum[]> matcher = pattern.matcher();
-        Optional.ofNullable(pattern.uuid()).ifPresent(rows::add);
-        pattern.find(present.get(), archive.memory()).forEach(row -> rows.add(row.uuid()));
-        archive.scan(from, archive.end(), true, List.of(Archive.Clue.ofLabel(pattern.label())), Archive.tolerating(_ -> { }, (transaction, parser) -> {
-            transaction.rows(parser, row -> pattern.covers(row.table()))
-                    .filter(row -> matcher.test(row.key(), row.removed()) || matcher.test(row.key(), row.added()))
-                    .forEach(row -> archive.memory().grow(rows.add(row.uuid()) ? RowPattern.MATCH_BYTES : 0));
-            return true;
-        }));
-        if (rows.isEmpty()) {
-            throw new ArchiveException("no row of " + pattern.table() + " has the name or index value '" + pattern.label()
-                    + "', and none in the archive had it" + (request.option("since") == null ? "" : " after the --since time")
-                    + "; check the spelling, or give the UUID");
-        }
-    }
-
     @Override
     public boolean transaction(ArchivedTransaction transaction, RowParser parser) {
         boolean[] isChanged = {false};
-        Stream<RowDelta> changed = !request.isOfClient(transaction.provenance()) ? Stream.empty() : transaction.rows(parser,
-                row -> request.isOfTable(row) && (pattern == null || rows.contains(row.uuid()) && pattern.covers(row.table())));
+        Stream<RowDelta> changed = !request.isOfClient(transaction.provenance()) ? Stream.empty() : transaction.rows(parser, scope::includes);
         Report.Entry entry = Report.Entry.of(transaction, changed.filter(row -> {
             isChanged[0] = true;
-            return folded == null || folded.essence(row) != null;
-        }), pattern == null ? 0 : request.limit(), archive.memory());
-        hasMore = isChanged[0] && (count == request.limit() || foldedCount == FOLDED_LIMIT_TRANSACTIONS);
+            return !isFolded(row);
+        }), scope.namesRows() ? request.limit() : style == Report.Style.COMMAND ? 0 : Report.PAGE_ROWS, archive.memory());
+        int foldedLimit = scope.namesRows() ? FOLDED_OF_ROW_LIMIT_TRANSACTIONS : FOLDED_LIMIT_TRANSACTIONS;
+        hasMore = isChanged[0] && (count == request.limit() || foldedCount == foldedLimit);
         if (hasMore || !isChanged[0]) {
             return !hasMore;
         } else if (entry.rowCount() > 0) {
             count++;
-            newestFirst.add(entry);
+            newestFirst.add(scope.namesRows() && style != Report.Style.COMMAND ? entry.withOthers(others(transaction, parser)) : entry);
         } else {
             foldedCount++;
             Report.Fold later = !newestFirst.isEmpty() && newestFirst.getLast() instanceof Report.Fold ? (Report.Fold) newestFirst.removeLast()
@@ -105,6 +71,20 @@ final class LogSearch implements Archive.Visitor {
             newestFirst.add(new Report.Fold(later.count() + 1, transaction.id(), later.lastId()));
         }
         return true;
+    }
+
+    /** A row's life also has what daemons compute for it, such as a learned address. */
+    private boolean isFolded(RowDelta row) {
+        return style == Report.Style.FOLDED_PAGE && !bookkeeping.changesState(row)
+                && (scope.namesRows() ? bookkeeping.changesOnlyStatus(row) : bookkeeping.essence(row) == null);
+    }
+
+    /** The rest of a transaction often holds the cause: a port loses its binding because its chassis is deleted. */
+    private List<Report.Count> others(ArchivedTransaction transaction, RowParser parser) {
+        Map<List<String>, Integer> counts = new LinkedHashMap<>();
+        transaction.forEachSize(parser, row -> !scope.includes(row), row -> counts.merge(List.of(row.table().name(), row.action()), 1, Integer::sum));
+        archive.memory().grow((long) counts.size() * COUNT_BYTES);
+        return counts.entrySet().stream().map(each -> new Report.Count(each.getKey().getFirst(), each.getKey().getLast(), each.getValue(), List.of())).toList();
     }
 
     @Override

@@ -13,12 +13,17 @@ import java.util.stream.Stream;
 
 /** The answer to a command about the past, before it is formatted. */
 public record Report(Request.Kind kind, String database, List<Item> items, Names names, TimeText times) {
+    /** How many rows of each transaction a page lists with their values. */
+    public static final int PAGE_ROWS = 4;
     /** How many rows of a table are named in a summary. */
     private static final int EXAMPLES = 3;
     /** What an entry takes without its rows and its comment. */
     private static final int ENTRY_BYTES = 600;
 
-    public sealed interface Item {}
+    /** Who reads a log. A page gets more about each transaction, and may get the bookkeeping as {@link Fold}s. */
+    public enum Style { COMMAND, PAGE, FOLDED_PAGE }
+
+    public sealed interface Item permits Notice, Fold, Entry, Summary {}
 
     /** @param type a word for scripts */
     public record Notice(String type, String text) implements Item {}
@@ -26,7 +31,7 @@ public record Report(Request.Kind kind, String database, List<Item> items, Names
     /** Consecutive transactions that change only bookkeeping. */
     public record Fold(int count, String firstId, String lastId) implements Item {
         public String text() {
-            return count + (count == 1 ? " transaction" : " transactions") + " that changed only counters and status columns";
+            return count + (count == 1 ? " transaction" : " transactions") + " that changed only counters and other bookkeeping";
         }
     }
 
@@ -35,8 +40,9 @@ public record Report(Request.Kind kind, String database, List<Item> items, Names
      *
      * @param id null for net changes; so is the provenance then
      * @param rows those that are shown with their values
+     * @param others on the page of a row's life, what the transaction did to other rows
      */
-    public record Entry(String id, Provenance provenance, List<Count> counts, List<RowDelta> rows) implements Item {
+    public record Entry(String id, Provenance provenance, List<Count> counts, List<RowDelta> rows, List<Count> others) implements Item {
         /**
          * Keeps only the rows that are shown.
          *
@@ -57,7 +63,7 @@ public record Report(Request.Kind kind, String database, List<Item> items, Names
             List<Count> counts = groups.entrySet().stream().map(group -> new Count(group.getKey().table().name(), group.getKey().action(),
                     group.getValue().count, group.getValue().first.stream().limit(EXAMPLES).toList())).toList();
             Entry entry = new Entry(transaction == null ? null : transaction.id(), transaction == null ? null : transaction.provenance(), counts,
-                    groups.values().stream().flatMap(group -> group.first.stream()).limit(limit).toList());
+                    groups.values().stream().flatMap(group -> group.first.stream()).limit(limit).toList(), List.of());
             memory.grow(counts.isEmpty() ? 0 : entry.footprintBytes());
             return entry;
         }
@@ -67,7 +73,11 @@ public record Report(Request.Kind kind, String database, List<Item> items, Names
                     + Stream.concat(rows.stream(), counts.stream().flatMap(count -> count.examples().stream())).mapToLong(RowDelta::footprintBytes).sum();
         }
 
-        int rowCount() {
+        Entry withOthers(List<Count> otherCounts) {
+            return new Entry(id, provenance, counts, rows, otherCounts);
+        }
+
+        public int rowCount() {
             return counts.stream().mapToInt(Count::rows).sum();
         }
     }

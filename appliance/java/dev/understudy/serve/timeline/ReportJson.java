@@ -28,6 +28,7 @@ final class ReportJson {
             switch (item) {
                 case Report.Notice notice -> out.name("type").value(notice.type()).name("text").value(notice.text());
                 case Report.Fold fold -> out.name("type").value("fold").name("text").value(fold.text());
+                case Summary summary -> SummaryFormat.json(summary, out, afterPart);
                 case Report.Entry entry -> write(entry, report.names(), out, afterPart);
             }
             out.endObject();

@@ -38,6 +38,7 @@ public record ReportText(Report report) {
             switch (item) {
                 case Report.Notice notice -> lines.accept("-- " + notice.text());
                 case Report.Fold fold -> lines.accept("-- " + fold.text());
+                case Summary summary -> SummaryFormat.text(summary, report.times(), lines);
                 case Report.Entry entry when entry.id() == null -> body(entry, lines);
                 case Report.Entry entry -> {
                     lines.accept(heading(entry.id(), entry.provenance(), report.times()));
@@ -56,26 +57,34 @@ public record ReportText(Report report) {
         return provenance.client().isEmpty() ? "(client not recorded)" : provenance.client();
     }
 
-    /** Leaves out the middle of a long comment. Tools put their name first and the command last. */
-    public static String brief(String comment) {
-        int headLength = COMMENT_LIMIT_CHARACTERS * 2 / 3;
-        return comment.length() <= COMMENT_LIMIT_CHARACTERS ? comment
-                : comment.substring(0, headLength) + " ... " + comment.substring(comment.length() - COMMENT_LIMIT_CHARACTERS + headLength);
+    static String brief(String comment) {
+        return brief(comment, COMMENT_LIMIT_CHARACTERS);
     }
 
-    /** The comment, the summary and the rows. The caller makes each line printable. */
-    public void body(Report.Entry entry, Consumer<String> lines) {
+    /** Leaves out the middle of a long comment. Tools put their name first and the command last. */
+    public static String brief(String comment, int limitCharacters) {
+        int headLength = limitCharacters * 2 / 3;
+        return comment.length() <= limitCharacters ? comment
+                : comment.substring(0, headLength) + " ... " + comment.substring(comment.length() - limitCharacters + headLength);
+    }
+
+    private void body(Report.Entry entry, Consumer<String> lines) {
         if (entry.provenance() != null && !entry.provenance().comment().isEmpty()) {
             String comment = new JsonWriter().value(entry.provenance().comment()).toString();
             lines.accept("comment: " + (report.kind() == Request.Kind.SHOW ? comment : brief(comment)));
         }
+        changes(entry, lines);
+        if (!entry.rows().isEmpty() && entry.rows().size() < entry.rowCount()) {
+            lines.accept("and " + (entry.rowCount() - entry.rows().size()) + " more rows; raise --limit to see them");
+        }
+    }
+
+    /** The counts and the rows. The caller makes each line printable. */
+    public void changes(Report.Entry entry, Consumer<String> lines) {
         if (entry.rows().size() != 1 || entry.rowCount() != 1) {
             entry.counts().forEach(count -> lines.accept(summary(count)));
         }
         entry.rows().forEach(row -> addRow(row, lines));
-        if (!entry.rows().isEmpty() && entry.rows().size() < entry.rowCount()) {
-            lines.accept("and " + (entry.rowCount() - entry.rows().size()) + " more rows; raise --limit to see them");
-        }
     }
 
     private String summary(Report.Count count) {
@@ -100,7 +109,8 @@ public record ReportText(Report report) {
         }
     }
 
-    private String change(RowDelta row, ColumnSchema column) {
+    /** What happened to a column. The caller makes it printable. */
+    public String change(RowDelta row, ColumnSchema column) {
         ColumnType type = column.type();
         if (row.isInsert() || row.isDelete()) {
             return value(type, (row.isInsert() ? row.added() : row.removed())[column.index()]);

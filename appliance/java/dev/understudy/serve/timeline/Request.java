@@ -20,7 +20,7 @@ public final class Request {
     private static final int LIMIT_MAX = 1_000_000;
     /** Every command takes these. The last three are for the program that passes a user's command on. */
     private static final List<String> COMMON = List.of("db", "limit", "json", "zone", "now", "user");
-    private static final List<String> FLAGS = List.of("json", "yes", "keep-later");
+    private static final List<String> FLAGS = List.of("json", "yes", "keep-later", "summary");
     private static final String CHOICES = " [--table|--row|--exclude=WHAT]... [--keep-later] [--yes [--plan=PLAN]]";
 
     private final Kind kind;
@@ -29,9 +29,11 @@ public final class Request {
     private final TimeText times;
     private final int limit;
     private final List<RowPattern> selected;
+    private final Summary.Order order;
 
     public enum Kind {
-        LOG("[TABLE/ROW] [--since=TIME] [--until=TIME] [--table=TABLE] [--client=NAME]", 0, 1, "since until table client"),
+        LOG("[TABLE/ROW] [--since=TIME] [--until=TIME] [--table=TABLE] [--client=NAME] [--summary [--sort=KEY]]", 0, 1,
+                "since until table client summary sort"),
         SHOW("ID [--table=TABLE]", 1, 1, "table"),
         DIFF("FROM [TO] [--table=TABLE]", 1, 2, "table"),
         UNDO("ID[..ID]... [--client=NAME]" + CHOICES, 1, Integer.MAX_VALUE, "client table row exclude keep-later yes plan"),
@@ -72,7 +74,10 @@ public final class Request {
         arguments.forEach(this::read);
         if (operands.size() < kind.fewest || operands.size() > kind.most || kind == Kind.RESTORE && option("to") == null) {
             throw new ArchiveException("usage: " + kind.word() + " " + kind.usage());
+        } else if (option("sort") != null && option("summary") == null) {
+            throw new ArchiveException("--sort needs --summary");
         }
+        order = Summary.Order.of(option("sort"));
         selected = Stream.concat(all("table").map(table -> new RowPattern(table, null)), all("row").map(RowPattern::parse)).toList();
         limit = (int) number("limit", DEFAULT_LIMIT, LIMIT_MAX);
         try {
@@ -147,6 +152,10 @@ public final class Request {
     /** How many transactions, or how many rows, are shown. */
     int limit() {
         return limit;
+    }
+
+    Summary.Order order() {
+        return order;
     }
 
     boolean isOfClient(Provenance provenance) {

@@ -19,7 +19,7 @@ import java.util.function.BiPredicate;
 /**
  * Rows as an operator names them: TABLE/NAME, TABLE/UUID or UUID. A name can look like a UUID, so such a text matches both.
  *
- * @param table null for any
+ * @param table null or "*" for any
  * @param label as in {@link RowLabels}, or a UUID; null for all rows of the table
  */
 record RowPattern(String table, String label) {
@@ -39,15 +39,24 @@ record RowPattern(String table, String label) {
         return UuidAtom.parse(label);
     }
 
-    boolean covers(TableSchema schema) {
-        return table == null || schema.name().equalsIgnoreCase(table);
+    boolean isOfAnyTable() {
+        return table == null || table.equals("*");
     }
 
-    /** Without a table, it reads only the tables that have names. */
+    boolean covers(TableSchema schema) {
+        return isOfAnyTable() || schema.name().equalsIgnoreCase(table);
+    }
+
+    /** Unless a table is named, this skips those without names, such as that of the logical flows. */
+    private boolean isWorthReading(TableSchema schema) {
+        return table == null ? schema.column("name") != null
+                : isOfAnyTable() ? RowLabels.hasNameColumn(schema) || !schema.indexes().isEmpty() : covers(schema);
+    }
+
     Set<RowKey> find(Contents contents, Reservation memory) {
         BiPredicate<RowKey, Datum[]> matcher = matcher();
         Set<RowKey> found = new HashSet<>();
-        contents.forEachRow(schema -> covers(schema) && (table != null || schema.column("name") != null), (schema, row) -> {
+        contents.forEachRow(this::isWorthReading, (schema, row) -> {
             RowKey key = new RowKey(schema, row.uuid());
             if (matcher.test(key, row.copyColumns())) {
                 memory.grow(MATCH_BYTES);

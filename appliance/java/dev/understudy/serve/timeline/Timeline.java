@@ -91,7 +91,7 @@ public final class Timeline {
 
     /** @param memory is charged for the text */
     String answer(Request request, Reservation memory) {
-        Report report = report(request, false);
+        Report report = report(request, Report.Style.COMMAND);
         archive.releaseText();
         try {
             return format(report, request, length -> memory.grow((long) TEXT_COPIES * length));
@@ -112,12 +112,11 @@ public final class Timeline {
         return request.option("json") == null ? new ReportText(report).text(growth) : ReportJson.of(report, growth);
     }
 
-    /** @param folds whether a log sums up the bookkeeping */
-    public Report report(Request request, boolean folds) {
+    public Report report(Request request, Report.Style style) {
         try {
             Stream.concat(request.selected().stream(), request.excluded().stream()).map(RowPattern::table).forEach(this::requireTable);
             List<Report.Item> items = new ArrayList<>(switch (request.kind()) {
-                case LOG -> new LogSearch(moments(request), request, this::present, folds ? new Bookkeeping(schema().name()) : null).run();
+                case LOG -> log(request, style);
                 case SHOW -> show(request);
                 case DIFF -> narrowIfNeeded(request, isNarrow -> diff(request, isNarrow));
                 case UNDO -> revision(request).run(new Undo(moments(request), request, database.schema()));
@@ -162,6 +161,13 @@ public final class Timeline {
                     + (request.kind() == Request.Kind.RESTORE ? " without --output" : ""));
         }
         return new Revision(archive, database, leader, request, names);
+    }
+
+    private List<Report.Item> log(Request request, Report.Style style) {
+        Moments moments = moments(request);
+        LogScope scope = new LogScope(moments, request, this::present);
+        return request.option("summary") != null ? LogSummary.run(moments, request, scope)
+                : new LogSearch(moments, request, scope, style, new Bookkeeping(schema().name())).run();
     }
 
     private List<Report.Item> show(Request request) {

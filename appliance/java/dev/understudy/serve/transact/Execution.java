@@ -9,6 +9,7 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
+import dev.understudy.data.schema.TableSchema;
 import dev.understudy.serve.role.ClientService;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +94,11 @@ public final class Execution {
     public Transactor transactor() {
         writer.check();
         return transactor;
+    }
+
+    /** For figures: any thread may call, and does not wait for the writer. So the count may be a moment old, or include uncommitted rows. */
+    public int approximateRowCount(TableSchema table) {
+        return hasContents ? transactor.database().rowCount(table) : 0;
     }
 
     /** As {@link ServiceModel#memory}. */

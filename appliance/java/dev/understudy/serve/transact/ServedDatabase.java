@@ -13,6 +13,7 @@ import dev.understudy.data.monitor.History;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.monitor.MonitorLimits;
 import dev.understudy.data.monitor.Monitors;
+import dev.understudy.data.monitor.TableVolume;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.data.value.UuidAtom;
@@ -31,6 +32,7 @@ public final class ServedDatabase implements CommitListener {
     private final Monitors monitors;
     private final Watchers watchers;
     private final Timings timings = new Timings();
+    private final TableCounters counters;
     private final TransactionLog transactionLog;
     private final List<Consumer<Changes>> observers = new CopyOnWriteArrayList<>();
     private final Account account;
@@ -45,6 +47,7 @@ public final class ServedDatabase implements CommitListener {
         this.account = budget.open();
         this.monitors = new Monitors(history, MonitorLimits.DEFAULT, budget);
         this.watchers = new Watchers(monitors);
+        this.counters = new TableCounters(schema);
         this.transactionLog = new TransactionLog(schema);
     }
 
@@ -87,6 +90,11 @@ public final class ServedDatabase implements CommitListener {
     /** The memory that its rows take. */
     public long dataBytes() {
         return dataBytes;
+    }
+
+    /** What commits have changed in each table since the start, or since the last schema conversion. */
+    public List<TableVolume> volumes() {
+        return counters.volumes();
     }
 
     /** Charges the budget for the rows and the history. One caller at a time. */
@@ -210,7 +218,9 @@ public final class ServedDatabase implements CommitListener {
     @Override
     public void committed(Journal.Entry entry, Changes changes) {
         beforeCommit.run();
-        history().append(entry.id(), changes, entry.persistent(), entry.provenance());
+        ChangeDigest digest = ChangeDigest.of(changes);
+        history().append(entry.id(), digest, entry.persistent(), true, entry.provenance());
+        counters.count(digest);
         tell(changes);
     }
 
@@ -225,6 +235,7 @@ public final class ServedDatabase implements CommitListener {
     public void replaced(UuidAtom id, Changes changes, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
         beforeCommit.run();
         history().append(id, digest, persistent, exact, provenance);
+        counters.count(digest);
         tell(changes);
         batchEnded();
     }

@@ -53,7 +53,8 @@ public final class Transactor {
     private final Admission admission;
     /** Who decides on what may change something, or null when that is decided here. */
     private Execution.Elsewhere elsewhere;
-    private Database database;
+    /** Only the writer sets it. Other threads read its row counts. */
+    private volatile Database database;
     private Batch batch;
     /** Told when something is in the journal, before it is released. */
     private Consumer<Batch> written = executed -> { };

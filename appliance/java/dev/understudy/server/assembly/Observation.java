@@ -63,6 +63,14 @@ public final class Observation {
                 database.timings(), model.execution().queues(), host == null ? null : file(host));
     }
 
+    /** The tables of a database; none while its contents are not available. */
+    public List<ObservedTable> tables(String name) {
+        ServedDatabase database = databases.get(name);
+        return database == null || !database.model().isAvailable() || !database.model().execution().hasContents() ? List.of()
+                : database.volumes().stream().map(volume -> new ObservedTable(database.model().execution().approximateRowCount(volume.table()), volume))
+                        .toList();
+    }
+
     private static ObservedDatabase.StoredFile file(DatabaseHost host) {
         return new ObservedDatabase.StoredFile(host.path(), host.sizeBytes(), host.firstPosition().index(), host.isCompacting(),
                 host.storage().trouble(), host.storage().lost().size(), host.syncer().durations());

@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.serve.timeline.Activity;
 import dev.understudy.serve.timeline.TimeText;
 import dev.understudy.store.archive.Tally;

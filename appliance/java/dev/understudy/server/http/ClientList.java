@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.server.session.ObservedSession;

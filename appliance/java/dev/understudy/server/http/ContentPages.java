@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.TableSnapshot;
@@ -7,7 +8,6 @@ import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.server.assembly.Audits;
 import dev.understudy.server.assembly.Observation;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -55,8 +55,7 @@ final class ContentPages {
         return PageLayout.page(database, question, (asked, to) -> {
             writePath(database, "", to);
             if (asked.get("id") == null) {
-                DatabaseSnapshot contents = contents(database);
-                history.writeTimeline(database, contents == null ? List.of() : contents.schema().tables(), asked, to);
+                history.writeTimeline(database, contents(database), asked, to);
             } else {
                 history.writeTransaction(database, asked.get("id"), to);
             }

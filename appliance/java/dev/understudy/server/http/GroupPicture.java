@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.GroupView;
 import dev.understudy.net.group.Member;

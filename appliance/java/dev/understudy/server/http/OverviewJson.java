@@ -3,12 +3,14 @@ package dev.understudy.server.http;
 import dev.understudy.base.vlog.Durations;
 import dev.understudy.base.vlog.LongWork;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.monitor.TableVolume;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.ObservedDatabase;
+import dev.understudy.server.assembly.ObservedTable;
 import dev.understudy.server.metrics.CopyStatus;
 import dev.understudy.server.session.ObservedSession;
 import java.util.List;
@@ -35,7 +37,9 @@ public final class OverviewJson {
         for (ObservedDatabase database : server.observation().databases()) {
             CopyStatus copy = copies.get(database.name());
             if (copy != null) {
-                write(database, copy, together.get(database.name()), health.getOrDefault(database.name(), HealthJudgement.NOTHING_KNOWN), out);
+                write(database, copy, together.get(database.name()), health.getOrDefault(database.name(), HealthJudgement.NOTHING_KNOWN), out.beginObject());
+                write(server.observation().tables(database.name()), out);
+                out.endObject();
             }
         }
         List<ObservedSession> sessions = server.observation().sessions();
@@ -48,7 +52,7 @@ public final class OverviewJson {
     }
 
     private static void write(ObservedDatabase database, CopyStatus copy, DatabaseStatus status, HealthJudgement judgement, JsonWriter out) {
-        out.beginObject().name("database").value(database.name()).name("role").value(copy.role()).name("ready").value(copy.isReady())
+        out.name("database").value(database.name()).name("role").value(copy.role()).name("ready").value(copy.isReady())
                 .name("state").value(status != null ? status.roleStatus().state() : copy.trouble())
                 .name("health").value(copy.health().word()).name("trouble").value(copy.trouble())
                 .name("commits").value(database.commits()).name("replies").beginArray();
@@ -63,6 +67,16 @@ public final class OverviewJson {
                     .endObject();
         }
         Finding.write(out.endArray(), judgement.findings());
-        out.endObject();
+    }
+
+    private static void write(List<ObservedTable> tables, JsonWriter out) {
+        out.name("tables").beginArray();
+        for (ObservedTable table : tables) {
+            TableVolume volume = table.volume();
+            out.beginObject().name("table").value(table.name()).name("rows").value(table.rows()).name("writes").value(volume.writes())
+                    .name("inserted").value(volume.inserted()).name("updated").value(volume.updated()).name("deleted").value(volume.deleted())
+                    .name("added_bytes").value(volume.addedBytes()).name("removed_bytes").value(volume.removedBytes()).endObject();
+        }
+        out.endArray();
     }
 }

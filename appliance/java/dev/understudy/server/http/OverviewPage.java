@@ -3,6 +3,7 @@ package dev.understudy.server.http;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.LongWork;
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.net.group.Health;
 import dev.understudy.net.wire.WireLimits;
 import dev.understudy.serve.health.Finding;

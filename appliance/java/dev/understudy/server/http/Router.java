@@ -73,10 +73,10 @@ final class Router implements AutoCloseable {
     private HttpAnswer scrape(Metrics metrics, PageQuery question) {
         ContentMetrics contents = question.isAuthorized() ? metrics.contents(question.memory()) : null;
         if (contents == null) {
-            return new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text());
+            return new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(question.isAuthorized()));
         }
         try {
-            return new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(), new HttpAnswer.Rest() {
+            return new HttpAnswer(HttpAnswer.OK, Metrics.CONTENT_TYPE, metrics.text(true), new HttpAnswer.Rest() {
                 @Override
                 public CompletableFuture<byte[]> next() {
                     return CompletableFuture.completedFuture(contents).thenApplyAsync(ContentMetrics::next, worker);

@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.TableSnapshot;

@@ -1,5 +1,6 @@
 package dev.understudy.server.http;
 
+import dev.understudy.base.vlog.NumberText;
 import dev.understudy.data.schema.BaseType;
 import dev.understudy.data.schema.ColumnType;
 import dev.understudy.data.value.Atom;

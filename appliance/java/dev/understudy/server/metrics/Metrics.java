@@ -17,15 +17,15 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** All figures in Prometheus' text format. One thread at a time. */
 public final class Metrics {
     public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-    /** Adds the figures of this process. */
-    private final Consumer<Scrape> source;
+    /** Adds the figures of this process, for a reader who may browse or one who may not. */
+    private final BiConsumer<Scrape, Boolean> source;
     /** Null for a witness. */
     private final OvnContents contents;
     private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
@@ -37,8 +37,8 @@ public final class Metrics {
         HostFacts host = HostFacts.find();
         contents = new OvnContents(server.observation(), host);
         OvnMetrics ovn = new OvnMetrics(server, program, samples, contents, host);
-        source = scrape -> {
-            own.add(scrape);
+        source = (scrape, mayBrowse) -> {
+            own.add(scrape, mayBrowse);
             ovn.add(scrape);
         };
     }
@@ -46,7 +46,7 @@ public final class Metrics {
     /** For a witness. Its health has the metrics of a database's, so that the same alerts cover it. */
     public Metrics(Supplier<HealthJudgement> health, Supplier<VoteStatus> votes, Tls tls) {
         contents = null;
-        source = scrape -> {
+        source = (scrape, _) -> {
             VoteStatus vote = votes.get();
             OwnMetrics.add(PeerStatus.WITNESS, health.get(), scrape);
             scrape.add("understudy_vote_term", vote.term());
@@ -61,13 +61,13 @@ public final class Metrics {
     }
 
     /** All other figures. Their number does not grow with the databases. */
-    public byte[] text() {
+    public byte[] text(boolean mayBrowse) {
         if (machine == null) {
             machine = new PrometheusRegistry();
             JvmMetrics.builder().register(machine);
         }
         Scrape scrape = new Scrape();
-        source.accept(scrape);
+        source.accept(scrape, mayBrowse);
         List<MetricSnapshot> all = new ArrayList<>(scrape.snapshots());
         machine.scrape().forEach(all::add);
         try {

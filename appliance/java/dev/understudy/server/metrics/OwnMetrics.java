@@ -2,6 +2,7 @@ package dev.understudy.server.metrics;
 
 import dev.understudy.base.memory.Use;
 import dev.understudy.base.vlog.LongWork;
+import dev.understudy.data.monitor.TableVolume;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.role.DatabaseStatus;
@@ -11,6 +12,7 @@ import dev.understudy.serve.transact.ObservedQueue;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Observation;
 import dev.understudy.server.assembly.ObservedDatabase;
+import dev.understudy.server.assembly.ObservedTable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Map;
 /** The figures that are called after Understudy. */
 final class OwnMetrics {
     private static final String DATABASE = "database";
+    private static final String TABLE = "table";
 
     private final Administration server;
 
@@ -25,10 +28,12 @@ final class OwnMetrics {
         this.server = server;
     }
 
-    void add(Scrape to) {
+    /** @param mayBrowse whether the reader may know how many rows the tables have */
+    void add(Scrape to, boolean mayBrowse) {
         Observation observation = server.observation();
         for (ObservedDatabase database : observation.databases()) {
             add(database, to);
+            observation.tables(database.name()).forEach(table -> add(database.name(), table, mayBrowse, to));
             to.add("understudy_disk_wait_seconds", observation.diskWaitMs(database.name()) / 1e3, DATABASE, database.name());
         }
         for (CopyStatus copy : CopyStatus.all(server)) {
@@ -75,6 +80,20 @@ final class OwnMetrics {
             to.add("understudy_compacting", database.file().isCompacting(), DATABASE, name);
             to.add("understudy_file_failed", database.file().failure() != null, DATABASE, name);
             to.add("understudy_discarded_files", database.file().discarded(), DATABASE, name);
+        }
+    }
+
+    /** Idle tables are reported too. Otherwise Prometheus would miss the first write to each. */
+    private static void add(String database, ObservedTable table, boolean mayBrowse, Scrape to) {
+        TableVolume volume = table.volume();
+        to.add("understudy_table_writes_total", volume.writes(), DATABASE, database, TABLE, table.name());
+        to.add("understudy_table_inserted_rows_total", volume.inserted(), DATABASE, database, TABLE, table.name());
+        to.add("understudy_table_updated_rows_total", volume.updated(), DATABASE, database, TABLE, table.name());
+        to.add("understudy_table_deleted_rows_total", volume.deleted(), DATABASE, database, TABLE, table.name());
+        to.add("understudy_table_added_bytes_total", volume.addedBytes(), DATABASE, database, TABLE, table.name());
+        to.add("understudy_table_removed_bytes_total", volume.removedBytes(), DATABASE, database, TABLE, table.name());
+        if (mayBrowse) {
+            to.add("understudy_table_rows", table.rows(), DATABASE, database, TABLE, table.name());
         }
     }
 

@@ -12,6 +12,7 @@ import dev.understudy.store.record.ExactDatumWriter;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -109,14 +110,25 @@ public final class ArchivedTransaction {
 
     /** Skips the values of the rows that are not wanted. */
     public Stream<RowDelta> rows(RowParser parser, Predicate<RowKey> isWanted) {
+        return Stream.of(rowsText()).mapMulti((text, consumer) -> parse(() -> parser.forEachDelta(text, isWanted, consumer)));
+    }
+
+    /** Is faster than {@link #rows}, because it skips all values. */
+    public void forEachSize(RowParser parser, Predicate<RowKey> isWanted, Consumer<RowSize> consumer) {
+        parse(() -> parser.forEachSize(rowsText(), isWanted, consumer));
+    }
+
+    private JsonReader rowsText() {
         JsonReader line = reader.get();
         line.seek(line.position() + rowsOffset);
-        return Stream.of(line).mapMulti((text, consumer) -> {
-            try {
-                parser.forEachDelta(text, isWanted, consumer);
-            } catch (JsonException e) {
-                throw Archive.damaged(file, e.getMessage());
-            }
-        });
+        return line;
+    }
+
+    private void parse(Runnable parsing) {
+        try {
+            parsing.run();
+        } catch (JsonException e) {
+            throw Archive.damaged(file, e.getMessage());
+        }
     }
 }

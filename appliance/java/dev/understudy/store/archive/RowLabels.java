@@ -31,6 +31,10 @@ public final class RowLabels {
         externalIds = table.column("external_ids");
     }
 
+    public static boolean hasNameColumn(TableSchema table) {
+        return COLUMNS.stream().anyMatch(name -> table.column(name) != null);
+    }
+
     /** The name of a row, or null if it has none. */
     public String name(IntFunction<Datum> columns) {
         List<String> all = new ArrayList<>();

@@ -19,6 +19,8 @@ import java.util.function.Predicate;
 /** Reads archived rows under the schema that they were written under; {@link RowConverter} brings them under another. Used by one thread. */
 public final class RowParser {
     private static final int INTERNED_VALUES = 1 << 12;
+    /** As a member name, with its quotes and the colon. */
+    private static final int UUID_BYTES = 39;
 
     private final DatabaseSchema schema;
     private final Interner interner = new Interner(INTERNED_VALUES);
@@ -38,6 +40,37 @@ public final class RowParser {
     }
 
     void forEachDelta(JsonReader reader, Predicate<RowKey> isWanted, Consumer<RowDelta> consumer) {
+        forEachRow(reader, isWanted, row -> consumer.accept(delta(row.table(), row.uuid(), reader)));
+    }
+
+    /** Measures the values without parsing them. */
+    void forEachSize(JsonReader reader, Predicate<RowKey> isWanted, Consumer<RowSize> consumer) {
+        forEachRow(reader, isWanted, row -> {
+            reader.beginArray();
+            int oldBytes = skipElement(reader);
+            int newBytes = skipElement(reader);
+            if (reader.nextElement() || oldBytes + newBytes == 0) {
+                throw invalid(row.table());
+            }
+            consumer.accept(new RowSize(row.table(), newBytes == 0 ? oldBytes + UUID_BYTES : oldBytes, oldBytes == 0 ? newBytes + UUID_BYTES : newBytes));
+        });
+    }
+
+    /** Returns its length, or 0 for null. */
+    private static int skipElement(JsonReader reader) {
+        reader.nextElement();
+        boolean isNull = reader.peek() == JsonToken.NULL;
+        int start = reader.position();
+        reader.skipValue();
+        return isNull ? 0 : reader.position() - start;
+    }
+
+    private static JsonException invalid(TableSchema table) {
+        return new JsonException("a row of " + table.name() + " has an invalid UUID or change");
+    }
+
+    /** @param change must read the next value */
+    private void forEachRow(JsonReader reader, Predicate<RowKey> isWanted, Consumer<RowKey> change) {
         reader.beginObject();
         while (reader.nextMember()) {
             TableSchema table = reader.nameIn(schema.tablesByName());
@@ -48,8 +81,12 @@ public final class RowParser {
             reader.beginObject();
             while (reader.nextMember()) {
                 UuidAtom uuid = UuidAtom.parse(reader.text(), reader.spanStart(), reader.spanEnd());
-                if (uuid == null || isWanted.test(new RowKey(table, uuid))) {
-                    consumer.accept(delta(table, uuid, reader));
+                if (uuid == null) {
+                    throw invalid(table);
+                }
+                RowKey row = new RowKey(table, uuid);
+                if (isWanted.test(row)) {
+                    change.accept(row);
                 } else {
                     reader.skipValue();
                 }
@@ -64,8 +101,8 @@ public final class RowParser {
         reader.nextElement();
         Datum[] added = values(table, reader);
         reader.nextElement();
-        if (uuid == null || !isDelta(removed, added)) {
-            throw new JsonException("a row of " + table.name() + " has an invalid UUID or change");
+        if (!isDelta(removed, added)) {
+            throw invalid(table);
         }
         return new RowDelta(table, uuid, added == null ? complete(table, removed) : removed, removed == null ? complete(table, added) : added);
     }

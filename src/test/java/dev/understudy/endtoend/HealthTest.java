@@ -103,7 +103,8 @@ class HealthTest {
         try (PairStage stage = new PairStage(directory)) {
             ManualPair pair = stage.pair(Product.OURS);
             String shown = dev.understudy.support.Program.of(UNDERSTUDY.toString(), "top", "-t", pair.active().control().toString()).output();
-            assertTrue(shown.matches("(?s)Understudy .*\nDATABASE .*\nLedger +active .*read and write.* in sync +no lag\n\nCONNECTION +CLIENT .*"), shown);
+            assertTrue(shown.matches("(?s)Understudy .*\nDATABASE .*\nLedger +active .*read and write.* in sync +no lag\n\n(TABLE .*)?CONNECTION +CLIENT .*"),
+                    shown);
         }
     }
 

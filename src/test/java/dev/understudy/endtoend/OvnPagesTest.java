@@ -79,7 +79,7 @@ class OvnPagesTest {
         assertEquals("true true", browser.ask(deletion + ".textContent.includes('<img src=x') + ' ' + !window.markup"));
         assertEquals("true", browser.ask("/^understudy undo \\w{12} --db=OVN_Northbound$/.test(" + deletion + ".querySelector('code').textContent)"));
         assertEquals("false", browser.ask("document.querySelector('#history').textContent.includes('sb_cfg') || !document.querySelector('.fold')"));
-        assertTrue(Integer.parseInt(browser.ask(deletion + ".offsetHeight")) < LINE_PIXELS, "a transaction takes more than a line");
+        assertTrue(Integer.parseInt(browser.ask(deletion + ".offsetHeight")) < 2 * LINE_PIXELS, "a transaction takes more than its counts and its comment");
         browser.ask(deletion + ".querySelector('details').open = true");
         PageTest.photograph(browser, "ovn-changes");
         browser.ask("bar = document.querySelector('#activity rect.deleted').parentNode, [[bar.previousSibling, 'mousedown'], [bar, 'mouseup']]"
@@ -94,6 +94,9 @@ class OvnPagesTest {
         browser.ask("[...document.querySelectorAll('#history a')].find(link => link.textContent == 'net-0042').click()");
         browser.await("document.querySelector('#row')?.textContent.includes('is not in Logical_Switch now')"
                 + " && document.querySelector('#history').textContent.includes('inserted Logical_Switch net-0042')");
+        browser.open(address + "/history?db=OVN_Southbound");
+        browser.ask("search = filters.elements.name, search.value = 'net-0042-3', search.dispatchEvent(new Event('input', {bubbles: true}))");
+        browser.await("document.querySelector('#history summary')?.textContent.includes('Port_Binding net-0042-3')");
     }
 
     private void photographAll(Browser browser) {

@@ -191,7 +191,7 @@ class MonitorRandomTest {
         }
         UuidAtom id = UuidAtom.of(random.nextLong() | 1, random.nextLong());
         boolean persistent = changes.isPersistent();
-        db.history.append(id, changes, persistent, Provenance.NONE);
+        db.history.append(id, ChangeDigest.of(changes), persistent, true, Provenance.NONE);
         if (older != null && random.nextInt(4) > 0) {
             older.write();
         }

@@ -129,7 +129,8 @@ public final class RequestsTarget implements FuzzTarget {
                 checkJson(results.toByteArray());
             }
             if (outcome instanceof TransactOutcome.Committed committed && !committed.changes().isEmpty()) {
-                history.append(UuidAtom.of(random.nextLong(), 1), committed.changes(), committed.changes().isPersistent(), Provenance.NONE);
+                history.append(UuidAtom.of(random.nextLong(), 1), ChangeDigest.of(committed.changes()), committed.changes().isPersistent(), true,
+                        Provenance.NONE);
                 open.forEach(monitor -> check(monitor.flush(history.head())));
             }
         }

@@ -115,7 +115,7 @@ final class TheatreDatabase {
     /** Runs a transaction and appends it to the history under a random id. */
     Commit commit(Consumer<TheatreDatabase> work) {
         Changes changes = change(work);
-        return history.append(UuidAtom.of(random.nextLong() | 1, random.nextLong()), changes, changes.isPersistent(), Provenance.NONE);
+        return history.append(UuidAtom.of(random.nextLong() | 1, random.nextLong()), ChangeDigest.of(changes), changes.isPersistent(), true, Provenance.NONE);
     }
 
     /** The transaction that runs. */

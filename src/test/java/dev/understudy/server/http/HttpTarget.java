@@ -53,7 +53,8 @@ public final class HttpTarget implements FuzzTarget {
         String basic = "Basic " + Base64.getEncoder().encodeToString(("user:" + TOKEN).getBytes(StandardCharsets.UTF_8));
         return Stream.concat(Stream.of("/?part=1", "/livez", "/metrics", "/tables?db=T", "/rows?db=T&table=a&find=%22t&in=n&from=1&column=k",
                 "/rows?db=T&table=a&row=" + ROW, "/history?db=T&table=a&client=c&all=on", "/history?db=T&since=10m&until=now",
-                "/history?db=T&since=2026-01-02+03:04:05&until=7am", "/history?db=T&since=2026-01-02T03:04:05Z&until=0123abcd%5E", "/history?db=T&id=0123abcd")
+                "/history?db=T&since=2026-01-02+03:04:05&until=7am", "/history?db=T&since=2026-01-02T03:04:05Z&until=0123abcd%5E", "/history?db=T&id=0123abcd",
+                "/history?db=T&name=t&table=a")
                 .map(uri -> request(uri, "Bearer " + TOKEN)), Stream.of(request("/status", basic))).toList();
     }
 

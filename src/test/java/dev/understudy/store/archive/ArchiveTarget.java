@@ -142,7 +142,10 @@ public final class ArchiveTarget implements FuzzTarget {
             Archive archive = Archive.open(files.directory());
             boolean isIntact = archive.check().isEmpty();
             for (List<Archive.Clue> clues : Arrays.asList(null, List.of(Archive.Clue.ofLabel("b")))) {
-                archive.scan(archive.start(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (each, parser) -> each.rows(parser).toList() != null));
+                archive.scan(archive.start(), archive.end(), true, clues, Archive.tolerating(_ -> { }, (each, parser) -> {
+                    each.forEachSize(parser, _ -> true, _ -> { });
+                    return each.rows(parser).toList() != null;
+                }));
             }
             if (isIntact) {
                 ArchiveReplay.run(archive);

@@ -1,4 +1,4 @@
-package dev.understudy.server.http;
+package dev.understudy.base.vlog;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

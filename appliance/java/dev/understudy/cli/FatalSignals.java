@@ -36,6 +36,11 @@ public final class FatalSignals {
         });
     }
 
+    /** Cleans up and dies as if SIGALRM had arrived. */
+    static void timeOut(Teardown teardown) {
+        die(new Signal("ALRM"), teardown);
+    }
+
     /** Sets a flag instead of dying, for a program that has to roll back first. */
     public static void note(AtomicBoolean isSignalled) {
         install(_ -> isSignalled.set(true));

@@ -18,6 +18,7 @@ public final class Timeout {
     private final DefaultDirectories environment;
     private final char letter;
     private long seconds;
+    private volatile Teardown teardown;
 
     /**
      * Makes what holds as long as no option was read: no limit, unless the environment has one.
@@ -63,6 +64,12 @@ public final class Timeout {
         return seconds;
     }
 
+    /** Runs a teardown before the program dies, of the timeout or of a signal. */
+    public void cleanUpWith(Teardown cleanup) {
+        teardown = cleanup;
+        FatalSignals.handle(cleanup);
+    }
+
     /** Starts the clock, if there is a limit. */
     public void start() {
         if (limitSeconds() > 0) {
@@ -75,6 +82,9 @@ public final class Timeout {
             TimeUnit.SECONDS.sleep(seconds);
         } catch (InterruptedException e) {
             return;
+        }
+        if (teardown != null) {
+            FatalSignals.timeOut(teardown);
         }
         Logger log = LoggerFactory.getLogger("fatal_signal");
         log.warn("terminating with signal {} (Alarm clock)", SIGALRM);

@@ -26,10 +26,10 @@ import dev.understudy.server.control.ConfigurationCommands;
 import dev.understudy.server.control.ConstantCommands;
 import dev.understudy.server.control.CoverageCommands;
 import dev.understudy.server.control.DatabaseCommands;
-import dev.understudy.server.control.DrainCommands;
 import dev.understudy.server.control.FileCommands;
 import dev.understudy.server.control.GeneralCommands;
 import dev.understudy.server.control.LogCommands;
+import dev.understudy.server.control.ManagementCommands;
 import dev.understudy.server.control.MemoryReport;
 import dev.understudy.server.control.ReadinessCommands;
 import dev.understudy.server.control.RemoteCommands;
@@ -206,7 +206,7 @@ final class ServerProgram {
             return server.check();
         }, () -> server.resetVotes());
         AuditCommands.register(commands, () -> server.audits());
-        DrainCommands.register(commands, () -> server.drain());
+        ManagementCommands.register(commands, () -> server.management());
         ConfigurationCommands.register(commands, server, configurator, settings.configurationFile(), resolver);
         if (!settings.columnDiff()) {
             FileCommands.registerColumnDiff(commands, server);

@@ -61,15 +61,26 @@ final class RemoveCommand {
             throw new FatalException("there is no instance '" + name + "' on this host" + (instances.names().isEmpty() ? ""
                     : "; the instances are: " + String.join(", ", instances.names())));
         }
-        Instance instance = instances.read(name);
+        Instance instance;
+        String fault = null;
+        try {
+            instance = instances.read(name);
+        } catch (FatalException e) {
+            fault = e.getMessage();
+            instance = null;
+        }
+        if (instance == null && purges) {
+            throw new FatalException("cannot tell which data belongs to " + name + ": " + fault + "; to keep all data, remove the instance without --purge");
+        }
         if (!Files.isWritable(directories.instances())) {
             throw new FatalException("cannot write to " + directories.instances() + "; run this command as root");
         }
         if (instances.process(name) != 0 && !stops) {
             throw new FatalException(name + " is running; to stop and remove it, run: understudy remove " + name + " --stop" + (purges ? " --purge" : ""));
         }
-        List<Path> data = data(instance);
-        List<String> farewell = farewell(instance);
+        List<Path> data = instance == null ? List.of() : data(instance);
+        List<String> farewell = instance != null ? farewell(instance) : List.of("Its file could not be read as options, so any data was kept; look in "
+                + directories.instancesData() + " and " + directories.instancesLog() + ".");
         stop(name);
         delete(instances.description(name));
         if (instances.haveUnits()) {

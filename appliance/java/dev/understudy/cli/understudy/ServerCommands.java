@@ -6,15 +6,19 @@ import dev.understudy.cli.ControlSocket;
 import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.cli.FatalException;
 import dev.understudy.cli.Option;
+import dev.understudy.cli.Teardown;
 import dev.understudy.cli.Terminal;
 import dev.understudy.cli.Timeout;
 import dev.understudy.cli.instance.Instances;
+import dev.understudy.data.json.JsonRecords;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.client.Dialer;
 import dev.understudy.net.client.RpcConnection;
 import dev.understudy.net.client.SystemError;
 import dev.understudy.net.group.Health;
 import dev.understudy.net.wire.JsonRpcMessage;
+import dev.understudy.server.control.SiteTable;
+import dev.understudy.server.manage.SiteRow;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Commands that a running server carries out: they are its control commands of the same names. */
@@ -54,6 +59,7 @@ final class ServerCommands {
     private final List<String> flags = new ArrayList<>();
     /** The server as it was given, or null. */
     private String target;
+    private boolean isSiteOnly;
 
     ServerCommands(String program, DefaultDirectories directories, Instances instances, Timeout timeout, PrintStream out) {
         this.program = program;
@@ -63,9 +69,11 @@ final class ServerCommands {
         this.out = out;
     }
 
-    List<Subcommand> tasks() {
+    /** @param to returns the value of {@code --to}, an option that other commands take too */
+    List<Subcommand> tasks(Supplier<String> to) {
         return List.of(
-                asking("status", "[--check] [--json] [DB]", 1, "check", "json"),
+                new Subcommand(new Command("status", "[--check] [--json] [--site] [DB]", 0, 1, this::status),
+                        List.of("target", "timeout", "check", "json", "site")),
                 new Subcommand(new Command("check", "[--json]", 0, 0, _ -> check()), List.of("target", "timeout", "json")),
                 asking("reset-votes", "", 0),
                 asking("history", "[DB]", 1),
@@ -73,9 +81,10 @@ final class ServerCommands {
                 asking("promote", "[--force] [DB]", 1, "force"),
                 asking("demote", "[DB]", 1),
                 new Subcommand(new Command("forget", "SERVER [DB]", 1, 2, arguments -> ask("forget", arguments)), ASKING),
-                asking("switchover", "[DB] [TARGET]", 2),
-                moving("drain", "[--cancel|--force]", List.of("target", "timeout", "cancel", "force")),
-                moving("rebalance", "", ASKING),
+                new Subcommand(new Command("switchover", "[--to=SERVER] [DB] [SERVER]", 0, 2, arguments -> switchOver(arguments, to.get())),
+                        List.of("target", "timeout", "to")),
+                new Subcommand(new Command("drain", "[--cancel|--force] [SERVER]", 0, 1, this::drain), List.of("target", "timeout", "cancel", "force")),
+                new Subcommand(new Command("rebalance", "", 0, 0, _ -> isWholeSite() ? site().rebalance() : move("understudy/rebalance", flags)), ASKING),
                 asking("rejoin", "[--dry-run|--replace] [DB]", 1, "dry-run", "replace"),
                 new Subcommand(new TopCommand(this::figures, timeout::limitSeconds, out).command(), ASKING));
     }
@@ -86,6 +95,7 @@ final class ServerCommands {
                 timeout.option(),
                 Option.required("sort", key -> flags.add("--sort=" + key)).yielding(),
                 Option.required("limit", count -> flags.add("--limit=" + count)).yielding(),
+                Option.flag("site", () -> isSiteOnly = true).yielding(),
                 flag("check"), flag("json"), flag("force"), flag("dry-run"), flag("replace"), flag("cancel").yielding());
     }
 
@@ -106,11 +116,16 @@ final class ServerCommands {
 
     /** The same, and shows the server's progress while it waits, if a person watches. */
     JsonRpcMessage callWithProgress(String method, List<String> arguments) {
-        CompletableFuture<JsonRpcMessage> answer = CompletableFuture.supplyAsync(() -> call(method, arguments), Thread.ofPlatform().daemon()::start);
+        timeout.start();
+        return callWithProgress(server(), method, arguments);
+    }
+
+    private JsonRpcMessage callWithProgress(String server, String method, List<String> arguments) {
+        CompletableFuture<JsonRpcMessage> answer = CompletableFuture.supplyAsync(() -> call(server, method, arguments), Thread.ofPlatform().daemon()::start);
         try {
             boolean isDrawn = false;
             while (answer.copy().completeOnTimeout(null, PROGRESS_PERIOD_MS, TimeUnit.MILLISECONDS).join() == null) {
-                JsonRpcMessage progress = Terminal.is(STANDARD_ERROR) ? call("understudy/progress", List.of()) : null;
+                JsonRpcMessage progress = Terminal.is(STANDARD_ERROR) ? call(server, "understudy/progress", List.of()) : null;
                 if (progress != null && progress.hasResult()) {
                     System.err.print(CLEAR_LINE + text(progress).lines().findFirst().orElse(""));
                     isDrawn = true;
@@ -146,8 +161,89 @@ final class ServerCommands {
         return new Subcommand(new Command(name, usage, 0, most, arguments -> ask(name, arguments)), Stream.concat(ASKING.stream(), Stream.of(flags)).toList());
     }
 
-    private Subcommand moving(String name, String usage, List<String> options) {
-        return new Subcommand(new Command(name, usage, 0, 0, _ -> show(server(), callWithProgress("understudy/" + name, flags), false)), options);
+    /** Whether the command is for several instances. */
+    private boolean isWholeSite() {
+        timeout.start();
+        return isAmbiguous(servers());
+    }
+
+    private SiteCommands site() {
+        return new SiteCommands(this, instances, servers(), List.of());
+    }
+
+    /** Without a target, a database or {@code --check}, the site table follows the status of this host. */
+    private int status(List<String> database) {
+        if (isSiteOnly) {
+            return siteStatus(database);
+        } else if (target != null || !database.isEmpty() || flags.contains(CHECK)) {
+            return ask("status", database);
+        } else if (flags.contains(JSON)) {
+            String own = isWholeSite() ? "{}" : answer(server(), STATUS, flags.toArray(String[]::new)).strip();
+            print(own.substring(0, own.length() - 1) + (own.equals("{}") ? "" : ",") + json(site()).substring(1));
+            return 0;
+        }
+        int status = ask("status", database);
+        SiteCommands site = site();
+        print(status == 0 && site.isKnown() ? "\n" + SiteTable.text(site.rows()) : "");
+        return status;
+    }
+
+    private int siteStatus(List<String> database) {
+        if (isWholeSite() && !database.isEmpty()) {
+            chooseByDatabase(database.getFirst());
+        }
+        if (servers().size() == 1 || !database.isEmpty()) {
+            // Fails for a server that is not running, or lacks the database.
+            answer(server(), STATUS, database.toArray(String[]::new));
+        }
+        SiteCommands site = new SiteCommands(this, instances, database.isEmpty() ? servers() : List.of(server()), database);
+        if (!site.isKnown()) {
+            throw new FatalException("only a running data server of a release after 1.0.0 shows the site; for this host, run: understudy status");
+        }
+        print(flags.contains(JSON) ? json(site) : SiteTable.text(site.rows()));
+        return flags.contains(CHECK) ? site.status() : 0;
+    }
+
+    private static String json(SiteCommands site) {
+        return PlainText.block(new String(JsonRecords.write(new SiteRow.Site(site.rows())), StandardCharsets.UTF_8));
+    }
+
+    private int switchOver(List<String> arguments, String to) {
+        List<String> words = Stream.concat(arguments.stream(), Stream.ofNullable(to)).toList();
+        if (words.size() > 2) {
+            throw new FatalException("name the server once, with --to or as an argument");
+        } else if (!flags.isEmpty()) {
+            throw new FatalException("'switchover' does not take " + flags.getFirst());
+        }
+        boolean isDatabase = !arguments.isEmpty() && (words.size() == 2 || isWholeSite() && servers().stream().anyMatch(one -> serves(one, words.getFirst())));
+        return isWholeSite() && !isDatabase ? site().switchOver(words.isEmpty() ? null : words.getFirst()) : ask("switchover", words);
+    }
+
+    private int drain(List<String> server) {
+        if (!isWholeSite()) {
+            return move("understudy/drain", Stream.concat(flags.stream(), server.stream()).toList());
+        }
+        Teardown interruption = new Teardown();
+        timeout.cleanUpWith(interruption);
+        return site().drain(server.isEmpty() ? null : server.getFirst(), flags, interruption);
+    }
+
+    private int move(String method, List<String> arguments) {
+        return show(server(), callWithProgress(method, arguments), false);
+    }
+
+    /** Puts the instance's name before each line of its answer, and returns the exit status. */
+    int askOneOfSeveral(String instance, String method, List<String> arguments) {
+        try {
+            JsonRpcMessage answer = callWithProgress(instance, method, arguments);
+            PrintStream stream = answer.hasResult() ? out : System.err;
+            text(answer).lines().forEach(line -> stream.println((answer.hasResult() ? "" : program + ": ") + instance + ": " + line));
+            stream.flush();
+            return answer.hasResult() ? 0 : REFUSED;
+        } catch (FatalException e) {
+            System.err.println(program + ": " + e.getMessage());
+            return REFUSED;
+        }
     }
 
     private int ask(String name, List<String> arguments) {
@@ -287,7 +383,7 @@ final class ServerCommands {
         return PlainText.block((answer.kind() == JsonRpcMessage.Kind.ERROR ? answer.error() : answer.result()).readString());
     }
 
-    private void print(String text) {
+    void print(String text) {
         out.print(text.isEmpty() || text.endsWith("\n") ? text : text + "\n");
         out.flush();
     }
@@ -305,7 +401,7 @@ final class ServerCommands {
         return text(answer);
     }
 
-    private JsonRpcMessage call(String server, String method, List<String> arguments) {
+    JsonRpcMessage call(String server, String method, List<String> arguments) {
         instances.checkStarted(server);
         JsonWriter parameters = new JsonWriter().beginArray();
         arguments.forEach(parameters::value);

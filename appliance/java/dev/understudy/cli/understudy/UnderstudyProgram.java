@@ -28,7 +28,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,8 +50,8 @@ final class UnderstudyProgram {
     private final List<Subcommand> tasks;
     /** The words of the command line. */
     private List<String> arguments = List.of();
-    /** The names of the options among them. */
-    private final Set<String> given = new LinkedHashSet<>();
+    /** The options among them, with their last values. */
+    private final Map<String, String> given = new LinkedHashMap<>();
     /** The options that only make instances or take them away. */
     private final Set<String> ofInstances;
     /** The options that only commands about the past take. */
@@ -81,7 +81,7 @@ final class UnderstudyProgram {
         options.add(new LogOptions(Vlog.system(), directories, program).verbose());
         options.add(Option.answer("help", 'h', () -> help(arguments)));
         options.add(Option.answer("version", 'V', () -> Version.lines(program)));
-        this.tasks = new ArrayList<>(servers.tasks());
+        this.tasks = new ArrayList<>(servers.tasks(() -> given.get("to")));
         tasks.addAll(List.of(setup.task(), remove.task()));
         tasks.addAll(timeline.tasks());
         tasks.add(new Subcommand(new ReplayCommand(this::connect, out).command(), replayOptions));
@@ -96,7 +96,7 @@ final class UnderstudyProgram {
     /** The same option, which is remembered when it is given. */
     private Option noted(Option option) {
         return new Option(option.name(), option.letter(), option.argument(), value -> {
-            given.add(option.name());
+            given.put(option.name(), value);
             option.action().accept(value);
         }, option.yields());
     }
@@ -134,10 +134,11 @@ final class UnderstudyProgram {
             throw new FatalException((count < command.fewest() ? "too few" : "too many") + " arguments for '" + command.name() + "'" + hint);
         }
         Subcommand task = tasks.stream().filter(each -> each.command() == command).findFirst().orElseThrow();
-        boolean isStrict = task.options().stream().anyMatch(option -> ofInstances.contains(option) || ofTimeline.contains(option));
-        for (String option : given) {
-            // A command that ignored --dry-run would write, and a server would take it for a name.
-            boolean isUnsafe = option.equals("dry-run");
+        boolean isStrict = !command.name().equals("switchover")
+                && task.options().stream().anyMatch(option -> ofInstances.contains(option) || ofTimeline.contains(option));
+        for (String option : given.keySet()) {
+            // A command that ignored --dry-run would write, and a server would take it for a name. One that ignored --site would do less than it seems.
+            boolean isUnsafe = option.equals("dry-run") || option.equals("site");
             // The other commands have always taken the options of each other, and scripts may give them.
             if (!task.options().contains(option) && (isStrict || isUnsafe || ofInstances.contains(option) || ofTimeline.contains(option))) {
                 throw new FatalException("'" + command.name() + "' does not take --" + option + hint);

@@ -472,6 +472,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
             case VERIFY -> served().answerVerification(ForwardMessage.raw(reader));
             case PROFILE -> CompletableFuture.completedFuture(means.profile().apply(self.database()).encode().getBytes(StandardCharsets.UTF_8));
             case LOAD -> owner.answerLoad(reader);
+            case MANAGE -> owner.answerManagement(reader);
             case MOVING -> CompletableFuture.completedFuture(ForwardMessage.verdict(membership.isMoving()));
             case STANDING -> membership.standing(ClusterMessage.words(reader));
             case JOIN, REMOVE, LISTEN, MOVE -> membership.asked(message, reader, text);

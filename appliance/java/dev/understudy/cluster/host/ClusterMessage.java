@@ -28,6 +28,8 @@ enum ClusterMessage {
     PROFILE("profile"),
     /** Another member drains or rebalances. */
     LOAD(Siblings.LOAD),
+    /** An operator manages the site on another member. */
+    MANAGE(Siblings.MANAGE),
     /** A server wants to be a member; answered by {@link #YES} when that is under way, or by why it cannot be. */
     JOIN("join"),
     /** A member is to be removed; answered as {@link #JOIN}. */

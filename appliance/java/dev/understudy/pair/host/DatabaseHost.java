@@ -391,6 +391,8 @@ public final class DatabaseHost implements AutoCloseable {
         String word = reader.nextMember() ? reader.name() : "";
         if (word.equals(Siblings.LOAD)) {
             return owner.answerLoad(reader);
+        } else if (word.equals(Siblings.MANAGE)) {
+            return owner.answerManagement(reader);
         }
         return forwarding().map(present -> present.answer(from, word, reader))
                 .orElseGet(() -> CompletableFuture.completedFuture(ForwardMessage.verdict(false)));

@@ -4,6 +4,7 @@ import dev.understudy.net.group.Presence;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.pair.peering.RequestOutcome;
+import dev.understudy.pair.register.PacemakerMove;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
@@ -52,7 +53,8 @@ record PairSiblings(Participations participations, Participation participation, 
     @Override
     public void handOver(String server) {
         if (failover.mode() == FailoverMode.EXTERNAL) {
-            throw new AdministrationException("this server is active; move the promoted role with the cluster manager first");
+            throw new AdministrationException("this server is active; move the promoted role with the cluster manager first"
+                    + PacemakerMove.command(failover, server).map(command -> ": " + command).orElse(""));
         } else if (!failover.forwardsWrites()) {
             throw new AdministrationException(NO_SUCCESSOR);
         }

@@ -22,4 +22,7 @@ public interface DatabaseOwner {
 
     /** Answers a sibling that drains or rebalances. The reader is at the value of {@link Siblings#LOAD}. */
     CompletableFuture<byte[]> answerLoad(JsonReader request);
+
+    /** Answers a sibling on which an operator manages the site. The reader is at the value of {@link Siblings#MANAGE}. */
+    CompletableFuture<byte[]> answerManagement(JsonReader request);
 }

@@ -8,12 +8,14 @@ import java.util.Set;
 public interface Siblings {
     /** The first member of the message that {@link DatabaseOwner#answerLoad} answers. */
     String LOAD = "load";
+    /** The same for {@link DatabaseOwner#answerManagement}. */
+    String MANAGE = "manage";
     String NO_SUCCESSOR = "no other server accepts writes; check that one is running and not drained, "
             + "and that all servers of a pair have --forward-writes, or first run: understudy switchover";
 
     String database();
 
-    /** For that message, by the servers' names. */
+    /** For those messages, by the servers' names. */
     Map<String, Copies.Channel> channels();
 
     boolean leads();

@@ -17,7 +17,7 @@ import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.readiness.CheckReport;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.RoleChange;
-import dev.understudy.server.drain.Drain;
+import dev.understudy.server.manage.Management;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -167,7 +167,7 @@ public interface Administration extends AutoCloseable {
     /** The archives and the verifiers of the databases. */
     Audits audits();
 
-    Drain drain();
+    Management management();
 
     /** Closes every session, so that clients come back: {@code CONN: disconnecting (user ran ovsdb-server/reconnect)} is logged for each. */
     void reconnectAll();

@@ -52,6 +52,8 @@ import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
 import dev.understudy.server.drain.ClientMover;
 import dev.understudy.server.drain.Drain;
+import dev.understudy.server.manage.ManagedServer;
+import dev.understudy.server.manage.Management;
 import dev.understudy.server.session.Remotes;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.server.session.TlsConfiguration;
@@ -106,7 +108,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final HealthWatch health;
     private final ReadinessWatch readiness;
     private final ClientMover mover;
-    private final Drain drain;
+    private final Management management;
     private boolean columnDiffs;
     private volatile List<String> configurationFaults = List.of();
 
@@ -154,10 +156,13 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.readiness = new ReadinessWatch(plan);
         this.mover = new ClientMover(sessions, databases, plan::siblings, readiness,
                 () -> remotes.takeClients() && health().values().stream().allMatch(HealthJudgement::isServing));
-        this.drain = new Drain(mover);
+        Drain drain = new Drain(mover);
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
                 () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
                 options.failover(), participations::voterTrouble, audits, threads.budget(), readiness, drain), options.tape()::dateMs);
+        this.management = new Management(new ManagedServer(participations.pairing(), participations::known, clusters, plan::siblings, participations::group,
+                this::health, sessions::countClients, () -> profile(Probe.ALL).settings().get(Profile.VERSION), drain, options.failover()), this::nowMs);
+        threads.timer().scheduleWithFixedDelay(management::expire, 1, 1, TimeUnit.SECONDS);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         Optional.ofNullable(participations.group()).ifPresent(group -> group.setProfile(() -> profile(Probe.ALL).encode()));
         if (options.tape().isLive()) {
@@ -507,8 +512,13 @@ public final class Server implements Administration, Sessions.Converter, Databas
     }
 
     @Override
-    public Drain drain() {
-        return drain;
+    public Management management() {
+        return management;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> answerManagement(JsonReader request) {
+        return management.answer(request);
     }
 
     @Override

@@ -68,12 +68,11 @@ public final class PairingCommands {
         commands.add(new Command("understudy/promote", "[--force] [DB]", 0, 2, self::promote));
         commands.add(new Command("understudy/demote", "[DB]", 0, 1, self::demote));
         commands.add(new Command("understudy/forget", "SERVER [DB]", 1, 2, self::forget));
-        commands.add(new Command("understudy/switchover", "[DB] [TARGET]", 0, 2, self::switchOver));
         commands.add(new Command("understudy/rejoin", "[--dry-run|--replace] [DB]", 0, 2, self::rejoin));
     }
 
     private CommandReply status(ReplyOptions options, List<String> arguments) {
-        Words words = new Words(arguments, List.of(CHECK, JSON));
+        Words words = new Words(arguments, List.of(CHECK, JSON), "database");
         List<DatabaseStatus> all = withClusters(pairing.get().overview());
         SortedMap<String, HealthJudgement> judgements = judgements(words.word());
         List<DatabaseStatus> databases = words.word() != null && judgements.containsKey(words.word())
@@ -138,7 +137,7 @@ public final class PairingCommands {
     }
 
     private CommandReply promote(ReplyOptions options, List<String> arguments) {
-        Words words = new Words(arguments, List.of("--force"));
+        Words words = new Words(arguments, List.of("--force"), "database");
         CompletableFuture<Void> refusal = new CompletableFuture<>();
         return each(words.word(), (group, database) -> {
             CompletableFuture<RequestOutcome> promotion = group.promote(database, words.has("--force"), REASON);
@@ -159,16 +158,8 @@ public final class PairingCommands {
         return each(arguments.size() < 2 ? null : arguments.getLast(), (group, database) -> group.forget(database, arguments.getFirst()));
     }
 
-    /** One word is a database's name if there is one of that name, and else that of a server. */
-    private CommandReply switchOver(ReplyOptions options, List<String> arguments) {
-        boolean isDatabase = arguments.size() > 1 || arguments.size() == 1 && pairing.get().databases().contains(arguments.getFirst());
-        String database = isDatabase ? arguments.getFirst() : null;
-        String target = isDatabase && arguments.size() < 2 || arguments.isEmpty() ? null : arguments.getLast();
-        return each(database, (group, name) -> group.switchOver(name, target));
-    }
-
     private CommandReply rejoin(ReplyOptions options, List<String> arguments) {
-        Words words = new Words(arguments, List.of("--dry-run", "--replace"));
+        Words words = new Words(arguments, List.of("--dry-run", "--replace"), "database");
         if (words.has("--dry-run") && words.has("--replace")) {
             throw new CommandException("--dry-run and --replace cannot be used together");
         }
@@ -197,7 +188,7 @@ public final class PairingCommands {
         if (databases.isEmpty() || name != null && clusters.get().stream().anyMatch(status -> status.database().equals(name))) {
             throw new CommandException(clusters.get().isEmpty() ? "this command needs a pair or group, and no database on this server belongs to one"
                     : "this command does not apply to a cluster; for advice on a fault, run: understudy status; "
-                    + "to change the leader, run on the current one: understudy appctl -t INSTANCE cluster/transfer-leadership DB");
+                    + "to change the leader, run: understudy switchover");
         }
         List<CompletableFuture<RequestOutcome>> futures = databases.stream().map(database -> order.apply(group, database)).toList();
         List<String> lines = new ArrayList<>();
@@ -226,34 +217,6 @@ public final class PairingCommands {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new RequestOutcome(false, "interrupted while waiting for the result; run: understudy status");
-        }
-    }
-
-    /** The arguments of a command: some flags, and at most one other word. */
-    private static final class Words {
-        private final List<String> flags = new ArrayList<>();
-        private String word;
-
-        Words(List<String> arguments, List<String> known) {
-            for (String argument : arguments) {
-                if (known.contains(argument)) {
-                    flags.add(argument);
-                } else if (argument.startsWith("-")) {
-                    throw new CommandException("unknown option " + argument);
-                } else if (word != null) {
-                    throw new CommandException("name only one database, not both " + word + " and " + argument);
-                } else {
-                    word = argument;
-                }
-            }
-        }
-
-        boolean has(String flag) {
-            return flags.contains(flag);
-        }
-
-        String word() {
-            return word;
         }
     }
 }

@@ -159,7 +159,7 @@ final class PairingReport {
         return ms / MS_A_SECOND + "." + ms % MS_A_SECOND / 100 + " s";
     }
 
-    private static void table(StringBuilder out, List<List<String>> rows) {
+    static void table(StringBuilder out, List<List<String>> rows) {
         for (List<String> row : rows) {
             out.append("  ");
             for (int i = 0; i < row.size() - 1; i++) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -247,8 +248,8 @@ public final class Drain {
         throw new AdministrationException(current.join());
     }
 
-    /** Evens out the clients of the servers that take them, and returns their numbers. Blocks. */
-    public String rebalance() {
-        return new Rebalance(mover).run();
+    /** Evens out the clients of the servers that take them, and returns their numbers. Blocks, but starts no batch once it is abandoned. */
+    public String rebalance(BooleanSupplier isAbandoned) {
+        return new Rebalance(mover).run(isAbandoned);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** One run of {@code understudy rebalance}: the busiest server sheds clients until none has many more than the mean. */
@@ -26,7 +27,7 @@ final class Rebalance {
     }
 
     /** @throws AdministrationException unless at least two servers take clients */
-    String run() {
+    String run(BooleanSupplier isAbandoned) {
         long startMs = mover.nowMs();
         long moved = 0;
         long returned = 0;
@@ -35,6 +36,9 @@ final class Rebalance {
         count();
         try (LongWork work = LongWork.begin("moving clients", clients.keySet().stream().mapToLong(this::excess).sum())) {
             for (String busiest = busiest(); excess(busiest) > mean() * TOLERANCE_PERCENT / 100; busiest = busiest()) {
+                if (isAbandoned.getAsBoolean()) {
+                    throw new AdministrationException("the rebalance was interrupted");
+                }
                 long before = clients.get(busiest);
                 long batch = returned < RETURNED_LIMIT_CLIENTS ? mover.move(busiest, excess(busiest), mover.nowMs() - startMs, false) : 0;
                 // One empty batch may be a lost request.

@@ -146,6 +146,11 @@ public final class Sessions {
         sessions.forEach(session -> session.dismiss(databases));
     }
 
+    /** Does not count the connections of other servers. */
+    public long countClients() {
+        return sessions.stream().filter(session -> session.serverId() == null && !session.isBackup()).count();
+    }
+
     /** How many clients can be moved, among those that connected at least so long ago. */
     public long countMovable(long ageMs) {
         return sessions.stream().filter(session -> session.isMovable(ageMs)).count();

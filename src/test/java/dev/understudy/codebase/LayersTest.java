@@ -31,7 +31,7 @@ class LayersTest {
             "relay replication host",
             "cluster file raft host",
             "pair protocol forward,peering,vote,register host",
-            "server session drain assembly control,metrics http",
+            "server session drain manage assembly control,metrics http",
             "cli manual . instance agent,appctl,client,migrate,server,tool,witness understudy");
     private static final Map<String, Integer> LAYERS = layers();
 

@@ -17,7 +17,7 @@ import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Audits;
 import dev.understudy.server.assembly.ConfigurationCheck;
 import dev.understudy.server.assembly.Observation;
-import dev.understudy.server.drain.Drain;
+import dev.understudy.server.manage.Management;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,7 @@ public final class FakeAdministration implements Administration {
     }
 
     @Override
-    public Drain drain() {
+    public Management management() {
         throw new UnsupportedOperationException("there are no clients");
     }
 

@@ -247,16 +247,6 @@ class PairingCommandsTest {
     }
 
     @Test
-    void oneWordOfASwitchoverIsADatabaseOrAServer() {
-        databases.add(status("nb", 1, A, B));
-        run("understudy/switchover");
-        run("understudy/switchover", "nb");
-        run("understudy/switchover", "b");
-        run("understudy/switchover", "nb", "b");
-        assertEquals(List.of("switchover nb null", "switchover nb null", "switchover nb b", "switchover nb b"), orders);
-    }
-
-    @Test
     void aRefusalIsAnError() {
         databases.add(status("nb", 1, A, B));
         outcome = new RequestOutcome(false, "not promoted");

@@ -193,14 +193,14 @@ class DrainInterruptionTest implements Siblings, DrainClock {
         isLost = loss;
         requests.set(0);
         clients.putAll(Map.of("b", 2L, "c", 0L));
-        assertEquals("balanced: 1 clients disconnected; now 1 on b, 1 on c, 0 on this server", drain.rebalance());
+        assertEquals("balanced: 1 clients disconnected; now 1 on b, 1 on c, 0 on this server", drain.rebalance(() -> false));
         return requests.get();
     }
 
     @Test
     void aRebalanceNamesTheServerThatItLeavesOut() {
         alive = Set.of("b", "silent");
-        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on this server; not taking clients: silent (see understudy status)", drain.rebalance());
+        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on this server; not taking clients: silent (see understudy status)", drain.rebalance(() -> false));
     }
 
     @Test
@@ -210,13 +210,13 @@ class DrainInterruptionTest implements Siblings, DrainClock {
             alive = Set.of("b");
             return false;
         };
-        assertEquals("balanced: 1 clients disconnected; now 1 on b, 0 on this server; not taking clients: c (see understudy status)", drain.rebalance());
+        assertEquals("balanced: 1 clients disconnected; now 1 on b, 0 on this server; not taking clients: c (see understudy status)", drain.rebalance(() -> false));
     }
 
     @Test
     void aRebalanceIsRefusedWithoutAnotherServer() {
         alive = Set.of();
-        String message = assertThrows(AdministrationException.class, drain::rebalance).getMessage();
+        String message = assertThrows(AdministrationException.class, () -> drain.rebalance(() -> false)).getMessage();
         assertTrue(message.contains("two healthy servers"), message);
     }
 

@@ -73,7 +73,7 @@ final class WitnessStatus {
         HealthJudgement own = judgement();
         Stream<Finding> reported = present().flatMap(member -> promotable(member).filter(report -> report.health() != Health.GOOD).map(report ->
                 new Finding(FindingCode.PEER_PROBE, member.name(), Health.DEGRADED, fault(member, report),
-                        Remedy.of("on that server, run", "understudy", "check"))));
+                        Remedy.of("on " + member.name() + ", run", "understudy", "check"))));
         return HealthJudgement.of(own.isServing(), Stream.concat(own.findings().stream(), reported).toList(), own.resilience());
     }
 

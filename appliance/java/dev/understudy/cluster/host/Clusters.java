@@ -237,7 +237,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         } else if (!peer.votes()) {
             LOG.debug("{}: {} is already a non-voting member", database, server);
         } else if (peer.id().equals(host.supervisor().leader())) {
-            throw new AdministrationException("server is the leader; first run on it: understudy appctl -t INSTANCE cluster/transfer-leadership " + database);
+            throw new AdministrationException("server is the leader; first run: understudy switchover " + database);
         } else if (!host.membership().change(new MemberChange(ClusterMessage.LISTEN, peer.id(), peer.address()))) {
             throw new AdministrationException("no cluster leader confirmed the change, but it may still take effect"
                     + "; check with: understudy appctl -t INSTANCE cluster/status " + database);
@@ -316,7 +316,7 @@ public final class Clusters implements ClusterAdministration, AutoCloseable {
         long deadlineMs = host.nowMs() + ClusterHost.TRANSFER_LIMIT_MS;
         while (wanted == null || !wanted.id().equals(host.supervisor().leader())) {
             if (wanted == null || host.nowMs() > deadlineMs) {
-                throw new AdministrationException("not leader");
+                throw new AdministrationException("not leader; on any member, you can run: understudy switchover " + host.self().database());
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ELECTION_RETRY_MS));
         }

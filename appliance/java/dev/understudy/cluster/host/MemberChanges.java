@@ -133,7 +133,7 @@ final class MemberChanges {
         if (next.equals(present) && !isMove) {
             return null;
         } else if (change.message() != ClusterMessage.REMOVE && !next.voters().containsKey(leader.self())) {
-            return change.address() + " is the leader; first run on it: understudy appctl -t INSTANCE cluster/transfer-leadership " + database;
+            return change.address() + " is the leader; first run: understudy switchover " + database;
         }
         Set<String> confirmed = new HashSet<>(leader.confirm(holders -> next.voters().isEmpty() || change.canCommit(present, holders)));
         if (isMove && confirmed.contains(change.server()) && !leader.reaches(change.server(), change.address())) {

@@ -81,7 +81,7 @@ final class OfflineChange {
         restored = status.isFollowing() ? start : null;
         return Optional.of(new RequestOutcome(false, "not promoted: the data of the active server has replaced the restored file. To restore, stop all data "
                 + "servers before you install the file. To keep the present data, "
-                + (status.isFollowing() ? "run on the active server: understudy switchover" : "repeat this command")));
+                + (status.isFollowing() ? "run: understudy switchover" : "repeat this command")));
     }
 
     /** Makes it possible to find out at the next start. */

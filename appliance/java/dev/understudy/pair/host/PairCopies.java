@@ -12,6 +12,7 @@ import dev.understudy.serve.transact.ServedDatabase;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -25,6 +26,12 @@ record PairCopies(Participations participations, String database, boolean repair
     @Override
     public Map<String, Channel> others() {
         return participations.peers().comparable(database).entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, other -> other.getValue()::apply));
+    }
+
+    @Override
+    public Optional<String> active() {
+        return participations.known().stream().filter(each -> each.database().equals(database) && each.roleStatus().isFollowing())
+                .map(each -> each.roleStatus().epoch().active().name()).filter(name -> !name.isEmpty()).findFirst();
     }
 
     /** A backup needs only its source, which compares with the rest. */

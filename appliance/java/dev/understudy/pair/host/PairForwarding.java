@@ -116,7 +116,7 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
             host.tellOfService();
             if (isBackup && !view.takesWrites) {
                 LOG.warn("{}: this backup refuses writes for now: {}", participation.database(), status() != null && status().isFollowing()
-                        ? "the active server is not answering, or runs without --forward-writes; on its host, run: understudy status"
+                        ? "the active server " + status().source() + " is not answering, or runs without --forward-writes; on its host, run: understudy status"
                         : "it is not replicating from an active server; if this persists, run: understudy status");
             }
         }

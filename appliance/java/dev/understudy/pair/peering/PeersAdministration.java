@@ -197,11 +197,14 @@ public final class PeersAdministration implements PairAdministration {
         } else if (participation.roleStatus() == null) {
             return no(STILL_STARTING);
         } else if (!participation.roleStatus().isActive()) {
-            return no("this server is not active; run the switchover on the active server; to find it, run: understudy status");
+            return no("this server is no longer active; to see which one is, run: understudy status");
         }
         String stall = participation.copy().stall();
         if (stall != null) {
-            return no(stall + "; a switchover needs this disk, so promote the backup instead. On that host, run: understudy promote " + database);
+            String backups = participation.roleStatus().register().inSync().stream().filter(id -> !id.equals(server())).map(ServerId::name)
+                    .collect(Collectors.joining(" or "));
+            return no(stall + "; a switchover needs this disk" + (backups.isEmpty() ? ", and no backup is in sync"
+                    : ", so promote the backup instead. On " + backups + ", run: understudy promote " + database));
         } else if (target != null) {
             return participation.switchOver(new ServerId(target));
         }

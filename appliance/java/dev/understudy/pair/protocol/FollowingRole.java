@@ -147,7 +147,7 @@ final class FollowingRole implements Role {
             case Event.Succeed(String reason) -> {
                 return isFit(false) ? PromotingRole.succeed(self, connected, reason, nowMs) : this;
             }
-            case Event.SwitchOver switchOver -> self.warn("no switchover: this server is not active; run it on the active server");
+            case Event.SwitchOver switchOver -> self.warn("no switchover: this server is not active; to see which one is, run: understudy status");
             case Event.Reached _, Event.Recovered _, Event.Arriving _, Event.Connected _, Event.Written _, Event.Drained _, Event.Policy _,
                     Event.Unanswered _, Event.Demote _, Event.Replaced _, Event.Ended _, Event.Forget _ -> { }
         }

@@ -204,7 +204,7 @@ public final class Participant {
                 : role instanceof PromotingRole ? "this server is starting or being promoted; try again"
                 : !isInSync || isWaiting() ? null
                 : role instanceof ActiveRole active ? active.drop(server, nowMs)
-                : "it is in sync; run the command on the active server first, or promote this one";
+                : "it is in sync; run the command on the active server " + self.seen().active() + " first, or promote this one";
         if (obstacle != null) {
             self.warn(server + NOT_FORGOTTEN + obstacle);
         } else if (role instanceof ActiveRole active) {

@@ -25,6 +25,7 @@ import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -101,6 +102,11 @@ final class RelayHost implements Copies, SourceLink.Keeper, LocalContents, AutoC
     @Override
     public Map<String, Channel> others() {
         return Map.of("source " + source, questions);
+    }
+
+    @Override
+    public Optional<String> active() {
+        return Optional.ofNullable(source);
     }
 
     @Override

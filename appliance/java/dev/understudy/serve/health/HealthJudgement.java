@@ -10,6 +10,7 @@ import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.Remedy;
 import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.verify.Check;
 import dev.understudy.serve.verify.Verifier;
 import dev.understudy.store.archive.Window;
@@ -179,7 +180,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- a copy in a file ----
 
         boolean copy(HealthFacts.Copy copy) {
-            storage(copy.storage(), promotion(copy));
+            storage(copy.storage(), copy.status().roleStatus().epoch().active(), promotion(copy));
             RoleStatus roleStatus = copy.status().roleStatus();
             if (roleStatus.isActive()) {
                 active(copy, roleStatus);
@@ -206,7 +207,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
         }
 
-        private void storage(HealthFacts.Storage storage, Remedy promotion) {
+        private void storage(HealthFacts.Storage storage, ServerId active, Remedy promotion) {
             if (storage.failure() != null) {
                 add(FindingCode.FILE_UNWRITABLE, Health.BROKEN, storage.failure(), promotion.then(storage.needsRewriting()
                         ? Remedy.of("the server rewrites the file as soon as the disk works; check the disk", "dmesg") : checkSpace(storage)));
@@ -222,7 +223,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 add(FindingCode.WRITES_DISCARDED, Health.DEGRADED,
                         "this server discarded writes that the active server lacked and that may have been acknowledged, and saved them in " + files(lost),
                         review("review the writes", lost.getLast())
-                                .then("repeat those that you need on the active server, then remove the file", "rm", lost.getLast().toString()));
+                                .then(("repeat those that you need on the active server " + active).strip() + ", then remove the file",
+                                        "rm", lost.getLast().toString()));
             } else if (!storage.discarded().isEmpty()) {
                 add(FindingCode.WRITES_DISCARDED, Health.GOOD,
                         "this server discarded writes that the active server lacked, and saved them in " + files(storage.discarded()),
@@ -256,7 +258,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             }
             String missing = ready >= wanted ? "" : ready + " of " + wanted + " backups in sync: " + missing(copy, backups);
             Remedy remedy = ready >= wanted ? Remedy.NONE : remedy(copy, backups);
-            Remedy catchUp = understudy("wait for the backup to catch up; if it does not, run on its host", "status");
+            Remedy catchUp = understudy("wait for the backup to catch up; if it does not, run on " + hosts(copy, backups), "status");
             switch (roleStatus.condition()) {
                 case WORKING -> {
                     if (ready < wanted) {
@@ -309,7 +311,13 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             PeerStatus apart = late.stream().filter(peer -> peer.trouble() != null).findFirst().orElse(null);
             return apart != null ? share(apart)
                     : isTestable && copy.obstacle() != null ? connectionTest(copy.partner()).after("start the backup if it is stopped, then ")
-                    : understudy("start the backup if it is stopped, then run on its host", "status");
+                    : understudy("start the backup if it is stopped, then run on " + hosts(copy, backups), "status");
+        }
+
+        /** Where the backups that are not ready run, as far as this server knows. */
+        private static String hosts(HealthFacts.Copy copy, List<PeerStatus> backups) {
+            String names = backups.stream().filter(peer -> !isReady(peer)).map(peer -> peer.id().name()).collect(Collectors.joining(" and "));
+            return !names.isEmpty() ? names : copy.partner() == null || copy.partner().startsWith("p") ? "its host" : "its host (--sync-from=" + copy.partner() + ")";
         }
 
         private static Remedy decider(FailoverMode mode) {
@@ -348,15 +356,15 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     if (source != null && source.refusal() != null) {
                         boolean isHeir = copy.mode() == FailoverMode.MANUAL && isBackup && isInSync;
                         add(FindingCode.SOURCE_REFUSES_WRITES, Health.DEGRADED, source.id() + " takes no writes: " + source.refusal(), isHeir
-                                ? understudy("fix the fault on that server, or promote this server", "promote")
-                                : understudy("for advice, run on that server", "status"));
+                                ? understudy("fix the fault on " + source.id() + ", or promote this server", "promote")
+                                : understudy("for advice, run on " + source.id(), "status"));
                     }
                 }
                 case WAITING -> {
                     if (isBackup && source != null && source.role().equals(PeerStatus.BACKUP) && copy.mode() == FailoverMode.MANUAL) {
                         add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
                                 ? understudy("promote this server", "promote")
-                                : understudy("promote the most up-to-date server; on its host, run", "promote"));
+                                : understudy("promote the most up-to-date server; if that is " + source.id() + ", run there", "promote"));
                     } else if (isBackup && copy.mode() == FailoverMode.MANUAL && roleStatus.epoch().active().equals(copy.self())) {
                         add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, roleStatus.state().replaceFirst("; start .*", ""),
                                 understudy("start the partner; if it stays down, accept the loss of any writes that only it has", "promote", "--force"));
@@ -490,7 +498,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                 String reason = other.subject() + " " + other.text() + (found.isOutvoted() ? ", and this server has the incorrect copy" : "");
                 add(FindingCode.COPY_DIFFERS, other.subject(), Health.DEGRADED, reason, switch (part) {
                     case HealthFacts.Copy _ -> understudy(
-                            (found.isOutvoted() ? "on this server" : "compare those rows to find the incorrect copy; on its server")
+                            (found.isOutvoted() ? "on this server" : "compare those rows; on whichever of this server and " + other.subject() + " is wrong")
                             + " (switch over first if it is active), run", "rejoin", "--replace");
                     case HealthFacts.Member _ -> appctl("a member that differs from the majority repairs itself; otherwise remove the faulty member and "
                             + "join it again", "cluster/kick", database, "SERVER");

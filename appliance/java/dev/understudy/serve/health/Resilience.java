@@ -8,6 +8,7 @@ import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import java.util.Collection;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -45,7 +46,9 @@ public record Resilience(boolean isReady, String text) {
         } else if (policy instanceof CommitPolicy.SyncStrict(int backups) && register.backups() <= backups) {
             return new Resilience(false, "writes stop if a server is lost: commit policy sync-strict needs every backup that is now in sync");
         } else if (mode == FailoverMode.MANUAL) {
-            return new Resilience(false, "failover is manual: if " + register.epoch().active() + " is lost, run on a backup: understudy promote");
+            ServerId active = register.epoch().active();
+            List<String> backups = register.inSync().stream().filter(server -> !server.equals(active)).map(ServerId::name).toList();
+            return new Resilience(false, "failover is manual: if " + active + " is lost, run on " + String.join(" or ", backups) + ": understudy promote");
         }
         return new Resilience(true, survives(Stream.concat(register.inSync().stream().map(ServerId::name), voters.stream()).toList()));
     }

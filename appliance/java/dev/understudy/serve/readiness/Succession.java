@@ -35,7 +35,7 @@ final class Succession {
     static Optional<Finding> obstacle(Profile own, Collection<Demand> demands, String peer, Profile other) {
         if (!other.fault().isEmpty()) {
             return Optional.of(new Finding(FindingCode.PEER_PROBE, peer, Health.DEGRADED, peer + " reports: " + other.fault(),
-                    Remedy.of("for advice, run on that server", "understudy", "check")));
+                    Remedy.of("for advice, run on " + peer, "understudy", "check")));
         }
         return own.conflict(peer, other).or(() -> own.offer() == null || other.offer() == null ? Optional.empty()
                 : new Succession(peer, own.offer(), other.offer()).unmet(demands));

@@ -64,7 +64,8 @@ final class Leader {
 
     private void requireEntitled() {
         if (served.get().model().service() instanceof ClientService.Backup) {
-            throw new ArchiveException("nothing was changed: this server is a backup or replica; run the command on the active server");
+            throw new ArchiveException("nothing was changed: this server is a backup or replica; run the command on the active server"
+                    + copies.active().map(name -> ", " + name).orElse(""));
         } else if (isAbandoned.getAsBoolean()) {
             throw new ArchiveException("nothing was changed: the command was interrupted");
         }

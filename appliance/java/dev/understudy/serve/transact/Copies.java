@@ -2,6 +2,7 @@ package dev.understudy.serve.transact;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The other servers with which one database compares its contents. Thread-safe. */
@@ -18,6 +19,11 @@ public interface Copies {
     /** The servers that should have a copy, and are not among the {@link #others}. */
     default List<String> absent() {
         return List.of();
+    }
+
+    /** The active server's name, or a relay's source, for an operator who has to go there; empty if it is not known. */
+    default Optional<String> active() {
+        return Optional.empty();
     }
 
     /** Whether this copy is wrong whenever it differs from another one. Otherwise that takes a majority. */

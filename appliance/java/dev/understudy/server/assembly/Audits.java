@@ -13,10 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -27,7 +25,7 @@ public final class Audits implements AutoCloseable {
     private final WorkerThreads threads;
     private final Map<String, Archiver> archivers = new ConcurrentSkipListMap<>();
     private final Map<String, Verifier> verifiers = new ConcurrentSkipListMap<>();
-    private final Set<String> relayed = ConcurrentHashMap.newKeySet();
+    private final Map<String, Copies> relayed = new ConcurrentSkipListMap<>();
 
     /** @param settings null if nothing is archived */
     Audits(ArchiveSettings settings, WorkerThreads threads) {
@@ -47,7 +45,7 @@ public final class Audits implements AutoCloseable {
             archivers.computeIfAbsent(database.name(),
                     name -> new Archiver(settings.directoryOf(name, file), file, settings.limits(), copies, isCurrent, threads)).follow(database);
         } else if (file == null) {
-            relayed.add(database.name());
+            relayed.put(database.name(), copies);
         }
     }
 
@@ -63,9 +61,11 @@ public final class Audits implements AutoCloseable {
      * @throws AdministrationException when there is none
      */
     public Archiver choose(String database) {
-        if (database != null ? relayed.contains(database) : relayed.containsAll(verifiers.keySet())) {
+        if (database != null ? relayed.containsKey(database) : relayed.keySet().containsAll(verifiers.keySet())) {
             throw new AdministrationException("this server has no archive, because it serves no " + (database == null ? "database file" : "file of " + database)
-                    + "; for a relay, run the command on its source");
+                    + "; for a relay, run the command on its source" + relayed.entrySet().stream()
+                            .filter(relay -> database == null || relay.getKey().equals(database)).flatMap(relay -> relay.getValue().active().stream())
+                            .findFirst().map(source -> ", " + source).orElse(""));
         } else if (settings == null) {
             throw new AdministrationException("this server keeps no archive of transactions; to keep one, restart it with --archive");
         }

@@ -195,8 +195,8 @@ public final class Management {
             named.forEach(name -> found.put(topology.database(), name));
         }
         if (found.isEmpty()) {
-            throw new AdministrationException("there is no server named " + word
-                    + (labels.isEmpty() ? ", because this server belongs to no pair, group or cluster" : "; the servers are: " + String.join(", ", labels.values())));
+            throw new AdministrationException("there is no server named " + word + (labels.isEmpty()
+                    ? ", because this server belongs to no pair, group or cluster" : "; the servers are: " + String.join(", ", labels.values())));
         }
         return found;
     }
@@ -225,10 +225,12 @@ public final class Management {
         String database = topology == null ? "" : topology.database();
         String label = topology == null || name.equals(topology.self()) ? null : topology.label(name);
         Request request = new Request(Request.Kind.OPEN, database, name);
-        for (long heardMs = clockMs.getAsLong(); !hasLeft.getAsBoolean(); ) {
+        long heardMs = clockMs.getAsLong();
+        while (!hasLeft.getAsBoolean()) {
             Answer answer = ask(request);
             if (answer == null && clockMs.getAsLong() - heardMs >= (request.ticket() == null ? CONTACT_LIMIT_MS : Tickets.LEASE_MS)) {
-                break;
+                return abandon(request, request.ticket() == null ? "cannot reach " + label + ", so nothing was changed; for advice, run: understudy status"
+                        : "lost contact with " + label + " during the command; check the result with: understudy status");
             } else if (answer == null) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
             } else if (answer.outdated() != null) {
@@ -242,12 +244,15 @@ public final class Management {
                 request = request.ticket() != null ? request : new Request(Request.Kind.RUN, database, name, false, answer.ticket(), order);
             }
         }
+        return abandon(request, "the command was interrupted");
+    }
+
+    /** If this request is lost, the ticket expires instead. */
+    private RequestOutcome abandon(Request request, String reason) {
         if (request.ticket() != null) {
-            ask(new Request(Request.Kind.ABANDON, database, name, false, request.ticket(), null));
+            ask(new Request(Request.Kind.ABANDON, request.database(), request.to(), false, request.ticket(), null));
         }
-        return new RequestOutcome(false, hasLeft.getAsBoolean() ? "the command was interrupted"
-                : request.ticket() == null ? "cannot reach " + label + ", so nothing was changed; for advice, run: understudy status"
-                : "lost contact with " + label + " during the command; check the result with: understudy status");
+        return new RequestOutcome(false, reason);
     }
 
     /** Returns null if there is no answer. */

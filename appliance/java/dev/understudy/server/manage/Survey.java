@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /** Collects the rows of one database for the site table. Every server is asked now, so that none shows a health that it reported earlier. */
 final class Survey {
     private static final int INQUIRY_LIMIT_MS = 2_000;
+    private static final String REPLICA = "replica";
     private static final String VERSION_WITHOUT_REPORTS = "1.0.0";
 
     private final ManagedServer server;
@@ -38,7 +39,8 @@ final class Survey {
 
     /** This server's report. The topology is null for a relayed database. */
     static Report report(ManagedServer server, String database, Topology topology) {
-        String role = topology == null ? SiteRow.RELAY : topology.status().isStandalone() ? SiteRow.STANDALONE : topology.status().roleStatus().role().toString();
+        String role = topology == null ? SiteRow.RELAY
+                : topology.status().isStandalone() ? SiteRow.STANDALONE : topology.status().roleStatus().role().toString();
         List<Report.Peer> peers = topology == null ? List.of() : topology.status().peers().stream().map(peer -> new Report.Peer(peer.id().name(), peer.role(),
                 peer.following() == null || peer.following().lagRecords() < 0 ? null : peer.following().lagRecords())).toList();
         return new Report(role, server.health().get().getOrDefault(database, HealthJudgement.NOTHING_KNOWN).health().word(), server.drain().isOn(),
@@ -67,7 +69,8 @@ final class Survey {
     }
 
     private void ask(String name) {
-        answers.computeIfAbsent(name, _ -> hasRole(name, PeerStatus.WITNESS) || hasRole(name, PeerStatus.PLAIN) ? CompletableFuture.completedFuture(Answer.EMPTY)
+        answers.computeIfAbsent(name, _ -> hasRole(name, PeerStatus.WITNESS) || hasRole(name, PeerStatus.PLAIN)
+                ? CompletableFuture.completedFuture(Answer.EMPTY)
                 : topology.send(new Request(Request.Kind.REPORT, topology.database(), name)).exceptionally(_ -> Answer.EMPTY));
     }
 
@@ -79,7 +82,9 @@ final class Survey {
         Report report = answer.report();
         Report.Peer peer = peers.getOrDefault(name, new Report.Peer(name, "", null));
         if (report != null) {
-            return row(name, report.role(), report.health(), report.drained(), report.clients(), report.version());
+            // A cluster's non-voting member calls itself a backup.
+            return row(name, topology.isCluster() && hasRole(name, REPLICA) ? REPLICA : report.role(), report.health(), report.drained(), report.clients(),
+                    report.version());
         }
         String role = topology.leader().filter(name::equals).isPresent() ? "active" : peer.role() == null || peer.role().isEmpty() ? null
                 // A server announces its role when it connects, and may have been active then.

@@ -38,7 +38,8 @@ record Topology(DatabaseStatus status, String self, Map<String, String> addresse
     /** The active server or leader; empty if none is known. */
     Optional<String> leader() {
         ServerId active = status.roleStatus().epoch().active();
-        return leads() ? Optional.of(self) : Optional.of(active).filter(id -> !id.equals(Epoch.NONE.active())).map(ServerId::name).filter(id -> !id.equals(self));
+        return leads() ? Optional.of(self)
+                : Optional.of(active).filter(id -> !id.equals(Epoch.NONE.active())).map(ServerId::name).filter(id -> !id.equals(self));
     }
 
     /** Includes this server, and partners that are down. */

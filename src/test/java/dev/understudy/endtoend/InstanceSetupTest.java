@@ -198,6 +198,17 @@ class InstanceSetupTest {
     }
 
     @Test
+    void anInstanceWhoseFileIsNotReadableAsOptionsIsRemovedWithoutItsData() throws IOException {
+        Path database = Files.createFile(directory.resolve("one.db"));
+        for (String text : List.of("", "--remote='ptcp:6641")) {
+            Path file = Files.writeString(directory.resolve("one.conf"), text);
+            assertTrue(understudy("remove", "one", "--purge").run().err().contains("cannot tell which data belongs to one: " + file));
+            assertTrue(understudy("remove", "one").output().contains("any data was kept"));
+            assertTrue(Files.notExists(file) && Files.exists(database));
+        }
+    }
+
+    @Test
     void anInstanceOfAPrivateDirectoryLeavesTheUnitOfItsNameAlone() throws IOException {
         setup("one");
         assertFalse(Files.readString(directory.resolve("one.conf")).contains("systemctl"));

@@ -63,6 +63,13 @@ class GroupLifeTest {
         backup = GROUP.get(1 - GROUP.indexOf(active));
     }
 
+    @Test
+    void aBackupShowsTheHealthOfTheActiveServerAndOfTheWitness() {
+        Waiting.until(GroupHost.LIMIT, () -> backup.control("understudy/site").replaceAll(" +", " ").lines()
+                .filter(row -> row.startsWith("D " + active.name + " active ok ") || row.startsWith("D " + GROUP.getLast().name + " witness ok ")).count() == 2,
+                () -> backup.control("understudy/site"));
+    }
+
     private void failOver() {
         awaitReady();
         active.kill();

@@ -144,7 +144,7 @@ class HealthJudgementTest {
         assertIs(Health.DEGRADED, true, "a takes no writes: disk full", judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
         assertIs(Health.DEGRADED, true, "or promote this server: understudy promote T",
                 judge(B, Role.BACKUP, Condition.WORKING, "following a", A, B));
-        assertIs(Health.DEGRADED, true, "for advice, run on that server", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
+        assertIs(Health.DEGRADED, true, "for advice, run on a:", judge(B, Role.REPLICA, Condition.WORKING, "following a", A));
     }
 
     @Test

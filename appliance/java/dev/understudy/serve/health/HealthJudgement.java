@@ -317,7 +317,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         /** Where the backups that are not ready run, as far as this server knows. */
         private static String hosts(HealthFacts.Copy copy, List<PeerStatus> backups) {
             String names = backups.stream().filter(peer -> !isReady(peer)).map(peer -> peer.id().name()).collect(Collectors.joining(" and "));
-            return !names.isEmpty() ? names : copy.partner() == null || copy.partner().startsWith("p") ? "its host" : "its host (--sync-from=" + copy.partner() + ")";
+            return !names.isEmpty() ? names : copy.partner() == null || copy.partner().startsWith("p") ? "its host"
+                    : "its host (--sync-from=" + copy.partner() + ")";
         }
 
         private static Remedy decider(FailoverMode mode) {

@@ -92,9 +92,11 @@ class ManageTest {
             await("h1", "nb: NB: [^\n]*h1[^\n]*\nsb: SB: [^\n]*h1[^\n]*\n", "switchover", "--to=h1");
             await("h0", ".*h1 active ok .*h1 active ok .*", "status", "--site");
 
-            Program.Outcome refused = on("h0", "understudy", "drain", "h1").run();
-            assertEquals(2, refused.status(), refused::toString);
-            assertTrue(refused.out().contains("nb: drained") && refused.err().contains("sb: cannot drain"), refused::toString);
+            Program drain = on("h0", "understudy", "drain", "h1");
+            Waiting.until(LIMIT, () -> {
+                Program.Outcome refused = drain.run();
+                return refused.status() == 2 && refused.out().contains("nb: drained") && refused.err().contains("sb: cannot drain");
+            }, () -> drain.run().toString());
             String json = on("h0", "understudy", "status", "--json").output();
             assertEquals(4, Json.parse(json).get("site").size(), json);
             assertFalse(json.contains("\"drained\":true"), json);

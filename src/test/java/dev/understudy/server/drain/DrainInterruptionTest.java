@@ -200,7 +200,8 @@ class DrainInterruptionTest implements Siblings, DrainClock {
     @Test
     void aRebalanceNamesTheServerThatItLeavesOut() {
         alive = Set.of("b", "silent");
-        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on this server; not taking clients: silent (see understudy status)", drain.rebalance(() -> false));
+        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on this server; not taking clients: silent (see understudy status)",
+                drain.rebalance(() -> false));
     }
 
     @Test
@@ -210,7 +211,8 @@ class DrainInterruptionTest implements Siblings, DrainClock {
             alive = Set.of("b");
             return false;
         };
-        assertEquals("balanced: 1 clients disconnected; now 1 on b, 0 on this server; not taking clients: c (see understudy status)", drain.rebalance(() -> false));
+        assertEquals("balanced: 1 clients disconnected; now 1 on b, 0 on this server; not taking clients: c (see understudy status)",
+                drain.rebalance(() -> false));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -80,7 +81,8 @@ class ManageTest {
                 int[] ports = {Ports.free(), Ports.free()};
                 for (int i = 0; i < ports.length; i++) {
                     Path home = Files.createDirectories(directory.resolve("h" + i));
-                    Program.of(ServerKind.OURS.tool(), "create", home.resolve(instance + ".db").toString(), schema(instance.toUpperCase())).output();
+                    Program.of(ServerKind.OURS.tool(), "create", home.resolve(instance + ".db").toString(),
+                            schema(instance.toUpperCase(Locale.ROOT))).output();
                     // Without --forward-writes, the active server of sb refuses to drain.
                     Files.write(home.resolve(instance + ".conf"), List.of("--remote=ptcp:" + ports[i] + ":127.0.0.1", "--server-name=h" + i,
                             "--sync-from=tcp:127.0.0.1:" + ports[1 - i], "--pair-model=clustered", i == 0 ? "--active" : "",

@@ -43,7 +43,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,8 +50,6 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Three servers in which the backups b and c are connected only to the active server a, as in a group. */
 class ManagementTest {
-    private static final BooleanSupplier STAYS = () -> false;
-
     private final AtomicLong nowMs = new AtomicLong();
     private final List<String> switchovers = new CopyOnWriteArrayList<>();
     private final Server a = new Server("a");
@@ -144,15 +141,15 @@ class ManagementTest {
     @Test
     void aBackupReachesTheOtherBackupThroughTheActiveServer() {
         assertEquals(List.of("a active ok null 7 2.0", "b backup ok 3 7 2.0", "c backup ok 3 7 2.0"), table());
-        assertTrue(b.management.drain("c", false, STAYS).endsWith("until you stop c"));
+        assertTrue(b.management.drain("c", false, () -> false).endsWith("until you stop c"));
         assertTrue(c.drain.isOn() && !b.drain.isOn());
-        b.management.cancelDrain("c", STAYS);
+        b.management.cancelDrain("c", () -> false);
         assertFalse(c.drain.isOn());
-        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on c, 0 on a", b.management.rebalance(STAYS));
-        b.management.switchOver(null, "c", STAYS);
-        assertEquals("D: a is already active", b.management.switchOver("D", "a", STAYS));
+        assertEquals("balanced: 0 clients disconnected; now 0 on b, 0 on c, 0 on a", b.management.rebalance(() -> false));
+        b.management.switchOver(null, "c", () -> false);
+        assertEquals("D: a is already active", b.management.switchOver("D", "a", () -> false));
         assertEquals(List.of("a to c"), switchovers);
-        assertEquals("there is no server named x; the servers are: a, b, c", refusal(() -> b.management.drain("x", false, STAYS)));
+        assertEquals("there is no server named x; the servers are: a, b, c", refusal(() -> b.management.drain("x", false, () -> false)));
     }
 
     @Test
@@ -160,7 +157,7 @@ class ManagementTest {
         table();
         c.isDown = true;
         assertEquals("c null unreachable null null null", table().getLast());
-        assertTrue(refusal(() -> b.management.drain("c", false, STAYS)).startsWith("cannot reach c, so nothing was changed"));
+        assertTrue(refusal(() -> b.management.drain("c", false, () -> false)).startsWith("cannot reach c, so nothing was changed"));
     }
 
     @Test
@@ -168,9 +165,9 @@ class ManagementTest {
         c.isOld = true;
         assertEquals("c backup unknown 3 null 1.0.0", table().getLast());
         assertEquals("c runs an earlier version, which takes no commands from other servers; on c, run: understudy drain --force",
-                refusal(() -> b.management.drain("c", true, STAYS)));
+                refusal(() -> b.management.drain("c", true, () -> false)));
         a.isOld = true;
-        assertTrue(refusal(() -> b.management.switchOver(null, "b", STAYS)).endsWith("; on a, run: understudy switchover D b"));
+        assertTrue(refusal(() -> b.management.switchOver(null, "b", () -> false)).endsWith("; on a, run: understudy switchover D b"));
     }
 
     @Test

@@ -121,7 +121,7 @@ CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,Failov
 test-newest: build target/newest-peer target/stable-peer
 	@src/test/bin/install-packages
 	$(WITH_SIGNALS) $(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
-		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,TlsMatrixTest,ControllerRequestsTest,$(CLIENT_TESTS)'
+		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,TlsMatrixTest,ControllerRequestsTest,OvnRecorderTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
 	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
 

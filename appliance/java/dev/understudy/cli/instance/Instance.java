@@ -37,9 +37,9 @@ public record Instance(String name, String kind, List<String> arguments, List<St
         return arguments.stream().filter(argument -> !argument.startsWith("-") && !argument.startsWith("relay:")).map(Path::of).toList();
     }
 
-    /** The databases that are not there. */
+    /** The databases that are not there. A recorder creates its own. */
     public List<Path> missing() {
-        return kind.equals(WITNESS) ? List.of() : databases().stream().filter(Files::notExists).toList();
+        return kind.equals(WITNESS) || option("follow") != null ? List.of() : databases().stream().filter(Files::notExists).toList();
     }
 
     /** Says that a database is missing, and how to recreate it. */

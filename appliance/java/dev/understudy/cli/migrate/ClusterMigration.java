@@ -40,6 +40,8 @@ final class ClusterMigration {
     private final List<String> remotes;
     private final SocketHandover sockets;
     private boolean hasKicked;
+    /** The archive that the instance is to continue; or null. */
+    private Path history;
 
     private ClusterMigration(Target target, Path otherControl, boolean isToInstance) {
         this.target = target;
@@ -48,19 +50,21 @@ final class ClusterMigration {
         destination = isToInstance ? target.control : other;
         sourceSocket = (isToInstance ? otherControl : target.socket).resolveSibling(target.name + SOURCE_SUFFIX);
         destinationSocket = (isToInstance ? target.socket : otherControl).resolveSibling(target.name + ".migrate-to");
-        database = databases(destination).stream().findFirst()
+        database = Target.databases(destination).stream().findFirst()
                 .orElseThrow(() -> new FatalException("the new server (" + destination.target() + ") has no database; start it as a member of the new, "
                         + "empty cluster first; see /usr/share/doc/understudy/migration-cluster.md"));
-        if (!databases(source).stream().allMatch(database::equals)) {
-            throw new FatalException("the old server (" + source.target() + ") has " + String.join(", ", databases(source)) + ", but the new one has "
-                    + database + "; both must serve only the same database, so check the instance name and the control socket");
+        if (!Target.databases(source).stream().allMatch(database::equals)) {
+            throw new FatalException("the old server (" + source.target() + ") has " + String.join(", ", Target.databases(source))
+                    + ", but the new one has " + database + "; both must serve only the same database, so check the instance name and the control socket");
         }
         remotes = source.ask("ovsdb-server/list-remotes").stream().filter(remote -> !remote.endsWith(SOURCE_SUFFIX)).toList();
         sockets = isToInstance ? SocketHandover.from(target, other, remotes) : new SocketHandover(target, remotes);
     }
 
-    static void toInstance(Target target, Path control) {
+    /** @param history a recorder's archive; or null */
+    static void toInstance(Target target, Path control, Path history) {
         ClusterMigration migration = new ClusterMigration(target, control, true);
+        migration.history = history;
         migration.run();
         migration.sockets.link();
         TextFiles.append(target.configuration, migration.sockets.otherRemoteOptions());
@@ -82,19 +86,17 @@ final class ClusterMigration {
                 + "ovn-appctl -t DAEMON sb-cluster-state-reset (nb-cluster-state-reset for the northbound database)");
     }
 
-    private static List<String> databases(ControlClient server) {
-        return server.ask("ovsdb-server/list-dbs").stream().filter(name -> !name.equals("_Server")).toList();
-    }
-
     private void run() {
         try {
             destination.ask("ovsdb-server/add-remote", "punix:" + destinationSocket);
-            boolean isFirstHost = !databases(source).isEmpty();
+            boolean isFirstHost = !Target.databases(source).isEmpty();
             if (isFirstHost) {
                 moveDatabase();
             } else if (isDestinationEmpty()) {
                 throw new FatalException("the old server (" + source.target() + ") has no database, and the new cluster is still empty; check that this is "
                         + "the right server, and run this command first on the host that leads Open vSwitch's cluster");
+            } else if (history != null) {
+                throw new FatalException("--history works only on the first host, before the database has moved; repeat the command without it");
             } else {
                 prepareTls(destinationSocket);
                 target.checkpoint();
@@ -127,6 +129,10 @@ final class ClusterMigration {
         }
         source.ask("ovsdb-server/add-remote", "punix:" + sourceSocket);
         prepareTls(sourceSocket);
+        if (history != null) {
+            ArchiveHandover.adopt(target, database, history);
+            reconnectDestination();
+        }
         // Removing the old leader would cost an election timeout, and clients that want the new leader can reach only this host at first.
         if (!leads(target.control)) {
             target.control.ask("cluster/failure-test", "force-election");
@@ -220,8 +226,13 @@ final class ClusterMigration {
             new TlsHandover(target, destination, "unix:" + socketWithDatabase).require();
         } else if (new TlsHandover(target, source, "unix:" + socketWithDatabase).adopt()) {
             target.systemctl("restart", target.unit());
-            destination.ask("ovsdb-server/add-remote", "punix:" + destinationSocket);
-            target.client("wait", "unix:" + destinationSocket, database, "connected");
+            reconnectDestination();
         }
+    }
+
+    /** After the instance has restarted. */
+    private void reconnectDestination() {
+        destination.ask("ovsdb-server/add-remote", "punix:" + destinationSocket);
+        target.client("wait", "unix:" + destinationSocket, database, "connected");
     }
 }

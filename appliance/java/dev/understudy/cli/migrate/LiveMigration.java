@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Replaces a running standalone server: the instance follows it, the server's remotes are closed, the copies are compared, and the instance takes over. */
 final class LiveMigration {
@@ -22,15 +23,20 @@ final class LiveMigration {
     private final ControlClient old;
     /** A socket of the old server that stays open when its other remotes are closed. */
     private final Path privateSocket;
+    /** Null if the migration creates the instance. */
+    private final RecorderHandover recorder;
 
     LiveMigration(Target target, Path control) {
         this.target = target;
         this.old = Target.controlOf(control.toString());
         this.privateSocket = control.resolveSibling("understudy-" + target.name + ".sock");
+        this.recorder = RecorderHandover.isRecorder(target) ? new RecorderHandover(target) : null;
     }
 
     void run() {
-        target.checkUnused();
+        if (recorder == null) {
+            target.checkUnused();
+        }
         String database = soleDatabase();
         List<String> remotes = old.ask("ovsdb-server/list-remotes");
         SocketHandover sockets = SocketHandover.from(target, old, remotes);
@@ -40,10 +46,14 @@ final class LiveMigration {
             takeOver(database, remotes);
         }, () -> {
             // Both must never accept writes.
-            target.programs.succeeds(List.of("systemctl", "stop", target.unit()));
+            if (recorder == null) {
+                target.programs.succeeds(List.of("systemctl", "stop", target.unit()));
+            } else {
+                recorder.stop();
+            }
             boolean isServing = Target.restoreRemotes(old, remotes);
             old.attempt("ovsdb-server/remove-remote", "punix:" + privateSocket);
-            target.discard();
+            Optional.ofNullable(recorder).ifPresentOrElse(RecorderHandover::resume, target::discard);
             Target.warn(isServing ? "nothing was changed; the old server continues to serve the database" : "the old server's database is unchanged");
         });
         // The instance may have acknowledged writes by now, so nothing below is rolled back.
@@ -62,7 +72,7 @@ final class LiveMigration {
     }
 
     private String soleDatabase() {
-        List<String> databases = old.ask("ovsdb-server/list-dbs").stream().filter(name -> !name.equals("_Server")).toList();
+        List<String> databases = Target.databases(old);
         if (databases.isEmpty()) {
             throw new FatalException(old.target() + ": the server has no database to migrate; check that --control names the right server");
         } else if (databases.size() > 1) {
@@ -77,6 +87,21 @@ final class LiveMigration {
         String source = "unix:" + privateSocket;
         target.programs.ask(List.of("chgrp", "understudy", privateSocket.toString()));
         target.programs.ask(List.of("chmod", "g+rw", privateSocket.toString()));
+        if (recorder == null) {
+            create(source, database);
+        } else {
+            recorder.release(source, database);
+        }
+        TextFiles.append(target.configuration, remoteOptions);
+        new TlsHandover(target, old, source).adopt();
+        TextFiles.append(target.configuration, List.of("--sync-from=" + source));
+        System.out.println("starting " + target.unit() + ", which copies the database from the server at " + old.target());
+        target.systemctl("start", target.unit());
+        target.await(FOLLOW_LIMIT, "the instance did not start replicating in time; see /var/log/understudy/" + target.name + ".log",
+                () -> target.control.ask("ovsdb-server/sync-status").stream().anyMatch(line -> line.contains("replicating")));
+    }
+
+    private void create(String source, String database) {
         Path schema = target.database.resolveSibling("." + target.name + ".ovsschema");
         try {
             TextFiles.write(schema, target.client("get-schema", source, database));
@@ -87,13 +112,6 @@ final class LiveMigration {
         target.adoptDatabase();
         TextFiles.write(target.configuration, List.of("# Instance " + target.name + ", which took the place of the server at " + old.target()
                 + ". One option of ovsdb-server(1) a line, without quotes."));
-        TextFiles.append(target.configuration, remoteOptions);
-        new TlsHandover(target, old, source).adopt();
-        TextFiles.append(target.configuration, List.of("--sync-from=" + source));
-        System.out.println("starting " + target.unit() + ", which copies the database from the server at " + old.target());
-        target.systemctl("start", target.unit());
-        target.await(FOLLOW_LIMIT, "the instance did not start replicating in time; see /var/log/understudy/" + target.name + ".log",
-                () -> target.control.ask("ovsdb-server/sync-status").stream().anyMatch(line -> line.contains("replicating")));
     }
 
     /** Writes pause from here on, for as long as two dumps take. */

@@ -33,7 +33,9 @@ public final class MigrateMain {
     private void run(List<String> arguments) {
         Option help = Option.answer("help", 'h',
                 () -> LocalManuals.of("understudy", "understudy", new DefaultDirectories(System.getenv()), "migrate"));
-        List<String> names = new OptionParser(List.of(pathOption("from"), pathOption("control"), pathOption("back-to"), help), arguments, true).parse();
+        List<String> names = new OptionParser(List.of(pathOption("from"), pathOption("control"), pathOption("back-to"), pathOption("history").yielding(), help),
+                arguments, true).parse();
+        Path history = given.containsValue(null) ? null : given.remove("history");
         if (names.size() != 1) {
             throw new FatalException("exactly one instance name is required, such as ovn-nb; use --help for help");
         } else if (!names.getFirst().matches("[\\w-][\\w.-]*")) {
@@ -45,7 +47,9 @@ public final class MigrateMain {
         Path control = given.get("control");
         Path back = given.get("back-to");
         if (control != null && target.isMember()) {
-            ClusterMigration.toInstance(target, control);
+            ClusterMigration.toInstance(target, control, history);
+        } else if (history != null) {
+            throw new FatalException("--history needs --control and a member of a new cluster; for a standalone server, give the recorder's name instead");
         } else if (control != null) {
             new LiveMigration(target, control).run();
         } else if (back != null && SocketHandover.isSocket(back) && target.isMember()) {

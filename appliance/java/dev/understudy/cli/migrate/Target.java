@@ -55,6 +55,10 @@ final class Target {
         return new ControlClient(target, DIRECTORIES, CONTROL_LIMIT);
     }
 
+    static List<String> databases(ControlClient server) {
+        return server.ask("ovsdb-server/list-dbs").stream().filter(name -> !name.equals("_Server")).toList();
+    }
+
     String unit() {
         return "understudy@" + name;
     }

@@ -36,6 +36,11 @@ final class ArchiveOptions {
         directory = value;
     }
 
+    /** Turns the archive on, in its default directory unless an option names another. */
+    void require() {
+        isOn = true;
+    }
+
     private void setAge(String value) {
         if (TimeText.spanMs(value) <= 0) {
             throw new FatalException("--archive-max-age=" + value + ": must be a duration, such as 12h or 30d");

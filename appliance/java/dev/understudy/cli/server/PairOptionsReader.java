@@ -8,6 +8,8 @@ import dev.understudy.net.group.GroupSettings;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
+import dev.understudy.net.socket.RemoteList;
+import dev.understudy.net.wire.RemoteOptions;
 import dev.understudy.pair.vote.VoteDirectory;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.CommitPolicies;
@@ -33,6 +35,7 @@ final class PairOptionsReader {
     private final DefaultDirectories directories;
 
     private String source;
+    private String followed;
     private ExcludedTables excludedTables;
     private boolean active;
     private boolean replica;
@@ -59,6 +62,7 @@ final class PairOptionsReader {
                 Option.required("sync-exclude-tables", this::exclude),
                 Option.flag("active", () -> active = true),
                 Option.flag("replica", () -> replica = true).yielding(),
+                Option.required("follow", value -> followed = value).yielding(),
                 Option.required("commit-policy", value -> policy = checked("--commit-policy", value, text -> {
                     CommitPolicies.parse(text, null);
                     return text;
@@ -105,9 +109,28 @@ final class PairOptionsReader {
     void refuseBesideFile() {
         if (source != null || excludedTables != null || active) {
             throw new FatalException("--config-file is mutually exclusive with --sync-from, --sync-exclude-tables and --active");
-        } else if (replica) {
-            throw new FatalException("--config-file is mutually exclusive with --replica");
+        } else if (replica || isRecorder()) {
+            throw new FatalException("--config-file is mutually exclusive with " + (replica ? "--replica" : "--follow"));
         }
+    }
+
+    boolean isRecorder() {
+        return followed != null;
+    }
+
+    /** A recorder probes as often as a relay, so that it soon leaves a server that hangs. */
+    private SyncSettings recorder(List<String> own) {
+        if (source != null || excludedTables != null || active || forwardsWrites || members != null || mode != FailoverMode.MANUAL) {
+            throw new FatalException("--follow is mutually exclusive with --sync-from, --sync-exclude-tables, --active, --forward-writes, --group "
+                    + "and --failover: a recorder copies the whole database, and is not part of a pair");
+        }
+        List<Remote> remotes = RemoteList.of(followed).remotes().stream().map(this::parse).toList();
+        if (remotes.isEmpty() || remotes.stream().anyMatch(remote -> remote == null || remote.direction() != Remote.Direction.ACTIVE)) {
+            throw wrong("--follow", followed, "must be remotes to connect to, separated by commas, such as ssl:HOST:PORT, tcp:HOST:PORT or unix:FILE");
+        } else if (remotes.stream().anyMatch(remote -> own.stream().anyMatch(each -> isSame(remote, parse(each))))) {
+            throw wrong("--follow", followed, "names one of this server's own remotes");
+        }
+        return SyncSettings.NONE.withSource(followed).withBackup(true).withReplica(true).withRecorder(true).withProbeInterval(RemoteOptions.PROBE_INTERVAL_MS);
     }
 
     /**
@@ -116,6 +139,9 @@ final class PairOptionsReader {
      * @param remotes the remotes of this server
      */
     SyncSettings sync(List<String> remotes) {
+        if (isRecorder()) {
+            return recorder(remotes);
+        }
         checkSource(remotes);
         boolean backup = mode.startsAsBackup() || source != null && !active;
         return SyncSettings.NONE.withSource(source).withExcludedTables(excludedTables == null ? ExcludedTables.NONE : excludedTables).withBackup(backup)

@@ -80,6 +80,9 @@ final class ServerCommandLine {
     ServerSettings read(List<String> arguments, Function<TapeOptions, Tape> tapes) {
         List<String> operands = new OptionParser(options(), arguments, true).parse();
         Configuration configuration = configuration(operands);
+        if (pair.isRecorder()) {
+            archive.require();
+        }
         if (tape.areGiven()) {
             checkThatTapesCan(configuration);
         }
@@ -143,6 +146,9 @@ final class ServerCommandLine {
         for (String remote : remotes) {
             configuration = configuration.withRemote(remote, RemoteSettings.DEFAULT);
         }
+        if (pair.isRecorder() && operands.isEmpty()) {
+            throw new FatalException("--follow needs the name of a database file for the copy; the file need not exist");
+        }
         List<String> databases = operands.isEmpty() && !noDatabases ? List.of(directories.defaultDatabase().toString()) : operands;
         for (String operand : databases) {
             NamedDatabase database = NamedDatabase.parse(operand);
@@ -158,7 +164,7 @@ final class ServerCommandLine {
     /** What comes from other servers, and when, is not recorded. */
     private void checkThatTapesCan(Configuration configuration) {
         if (archive.settings(daemon::lasting) != null) {
-            throw new FatalException(tape.given() + " is mutually exclusive with --archive");
+            throw new FatalException(tape.given() + " is mutually exclusive with " + (pair.isRecorder() ? "--follow" : "--archive"));
         } else if (adminCertificates != null) {
             throw new FatalException(tape.given() + " is mutually exclusive with --ssl-admin-certificates, because a recording holds no certificates");
         }

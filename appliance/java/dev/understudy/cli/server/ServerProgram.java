@@ -15,6 +15,7 @@ import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.Configuration;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.ParsedConfiguration;
+import dev.understudy.serve.configuration.SyncSettings;
 import dev.understudy.server.assembly.Administration;
 import dev.understudy.server.assembly.Configurator;
 import dev.understudy.server.control.AuditCommands;
@@ -98,7 +99,7 @@ final class ServerProgram {
                 : teardown.add(HttpEndpoint.open(settings.http(), server, new ProgramFacts(Version.PEER, daemon.directories().run(), rates)));
         Configurator configurator = configure(server, settings, kept);
         if (settings.tls().serverCertificates() != null) {
-            tellWhereNoCertificatesAreShown(server, settings.configuration().sync().source());
+            tellWhereNoCertificatesAreShown(server, settings.configuration().sync());
         }
         CommandTable commands = commands(program, server, configurator, settings, rates, daemon::end, resolver(settings.daemon()));
         ServiceManager manager = teardown.add(ServiceManager.of(daemon.directories()));
@@ -165,7 +166,8 @@ final class ServerProgram {
         return configurator;
     }
 
-    private static void tellWhereNoCertificatesAreShown(Administration server, String source) {
+    private static void tellWhereNoCertificatesAreShown(Administration server, SyncSettings sync) {
+        String source = sync.source();
         for (ClusterState cluster : server.clustering().states()) {
             if (!cluster.address().startsWith("ssl:")) {
                 LOG.warn("--ssl-server-certificates has no effect on the cluster of {}: its address {} does not use TLS"
@@ -174,8 +176,9 @@ final class ServerProgram {
             }
         }
         if (source != null && !source.equals(PairSettings.GROUP) && !source.startsWith("ssl:")) {
-            LOG.warn("--ssl-server-certificates has no effect on --sync-from={}, which does not use TLS"
-                    + ", so that server is not checked by certificate; use an ssl: address, or remove the option", source);
+            LOG.warn("--ssl-server-certificates has no effect on {}={}, which does not use TLS"
+                    + ", so that server is not checked by certificate; use an ssl: address, or remove the option",
+                    sync.recorder() ? "--follow" : "--sync-from", source);
         }
     }
 

@@ -31,7 +31,7 @@ final class RemoveCommand {
     private static final int STOP_LIMIT_SECONDS = 30;
     /** What the names of files that belong to a database go on with after its own: no other instance has a database of such a name. */
     private static final Pattern BELONGING =
-            Pattern.compile("\\.((understudy|archive|raft|raft\\.d)(\\.damaged-.*)?|lost|standalone|(discarded|replaced|damaged|cut)-.*)");
+            Pattern.compile("\\.((understudy|archive|raft|raft\\.d)(\\.(damaged|replaced)-.*)?|lost|source|standalone|(discarded|replaced|damaged|cut)-.*)");
 
     private final DefaultDirectories directories;
     private final Instances instances;

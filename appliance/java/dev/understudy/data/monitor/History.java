@@ -84,7 +84,7 @@ public final class History {
      * @param digest what changed, gone through already
      * @param persistent whether it changed more than ephemeral columns
      * @param exact whether no client can know the id with other contents of ephemeral columns
-     * @param provenance of a rollback; null if the changes stand for transactions that this server has missed
+     * @param provenance of a rollback or a net change; null if the changes stand for missed transactions, and are not to be archived
      */
     public Commit append(UuidAtom id, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
         return append(head.following(id, digest, persistent, exact, tagsIds, provenance));

@@ -3,7 +3,9 @@ package dev.understudy.pair.host;
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.engine.UuidSource;
+import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.value.UuidAtom;
@@ -31,6 +33,8 @@ final class BackupContents implements LocalContents {
     private final DatabaseFile file;
     private final String source;
     private final Owner owner;
+    /** Null for a backup. */
+    private final Recorder recorder;
     /** Changed on the writer. */
     private volatile boolean isHolding;
 
@@ -44,9 +48,13 @@ final class BackupContents implements LocalContents {
 
         /** It cannot be served again. */
         void givenUp(String why);
+
+        /** The contents are the source's again. Called on the writer. */
+        void installed(UuidAtom id);
     }
 
-    BackupContents(DatabaseHost host, String source, Owner owner) {
+    BackupContents(DatabaseHost host, String source, Owner owner, Recorder recorder) {
+        this.recorder = recorder;
         this.host = host;
         this.file = host.file();
         this.source = source;
@@ -72,6 +80,19 @@ final class BackupContents implements LocalContents {
     private CompletableFuture<Void> runOnWriter(Runnable action) {
         return onWriter(() -> {
             action.run();
+            return null;
+        });
+    }
+
+    /** A conversion keeps the archive continuous. If it fails, the download replaces the file. */
+    @Override
+    public CompletableFuture<Void> prepare(DatabaseSchema schema) {
+        if (recorder == null || schema == served().schema() || recorder.isBlank(served())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return host.convertCopy(schema).exceptionally(failure -> {
+            LOG.warn("{}: cannot convert the copy to the source's schema version {} ({}); replacing it, which leaves a gap in the archive", name(),
+                    schema.version(), failure.getCause().getMessage());
             return null;
         });
     }
@@ -122,7 +143,7 @@ final class BackupContents implements LocalContents {
             UuidSource uuids = new RandomUuids();
             Position at = new Position(file.position().lineage(), file.position().index() + 1, UuidAtom.of(uuids.nextHigh(), uuids.nextLow()));
             return file.beginInstall(database, at, comment(), host.dateMs());
-        })).thenComposeAsync(installation -> write(installation, database), host.readers());
+        })).thenComposeAsync(installation -> write(installation, database, id), host.readers());
     }
 
     private CompletableFuture<Void> whenNotCompacting() {
@@ -130,7 +151,7 @@ final class BackupContents implements LocalContents {
                 : CompletableFuture.completedFuture(null);
     }
 
-    private CompletableFuture<Void> write(SnapshotInstallation installation, Database database) {
+    private CompletableFuture<Void> write(SnapshotInstallation installation, Database database, UuidAtom id) {
         return CompletableFuture.runAsync(() -> {
             beginReplacing(Changes.NONE); // The old file is kept in any case.
             installation.write();
@@ -142,6 +163,7 @@ final class BackupContents implements LocalContents {
                 if (file.database() == database) {
                     host.dismissClients(TOO_DIFFERENT);
                     host.serveAnother(file.position());
+                    owner.installed(id);
                 }
             }
         })).whenComplete((_, _) -> installation.close());
@@ -149,8 +171,16 @@ final class BackupContents implements LocalContents {
 
     @Override
     public CompletableFuture<Void> replace(Staging staging, UuidAtom id) {
+        if (recorder != null && recorder.isBlank(served())) {
+            return serveAnew(staging.database(), id);
+        }
         beginReplacing(staging.changes());
-        return runOnWriter(() -> host.intake().replace(staging.database(), staging.changes(), staging.digest(), comment()));
+        return runOnWriter(() -> {
+            String comment = file.position().index() == 0 ? comment() : Provenance.NET_CHANGE;
+            host.intake().replace(staging.database(), staging.changes(), staging.digest(),
+                    dateMs -> recorder != null ? recorder.provenance(dateMs, id, true) : new Provenance(dateMs, "", comment));
+            owner.installed(id);
+        });
     }
 
     /** Before the first contents of a source, keeps what was written here and is not so there. */

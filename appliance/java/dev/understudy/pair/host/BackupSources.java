@@ -2,16 +2,25 @@ package dev.understudy.pair.host;
 
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.relay.host.SourceLink;
+import dev.understudy.relay.host.SourceSchema;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.ConnectionSettings;
 import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SourceSettings;
+import dev.understudy.serve.health.HealthFacts;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
+import dev.understudy.serve.transact.Copies;
+import dev.understudy.store.disk.FileLocks;
+import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.store.storage.DatabaseCreator;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -32,6 +41,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
     private final String serverId;
     private final SourceLink.Network network;
     private final Executor readers;
+    private final Executor marks;
     private final PairedDatabases paired;
     private final Map<String, Pair> pairs = new ConcurrentSkipListMap<>();
     /** Where the server of the group is that was last active for a database and is another one. */
@@ -47,6 +57,8 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         private volatile PairSettings settings;
         /** What is connected to the source, or null. */
         private volatile PlainBackup source;
+        /** Null unless it is one. */
+        private volatile Recorder recorder;
 
         private Pair(DatabaseHost host, PairSettings settings) {
             this.host = host;
@@ -64,14 +76,27 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
             PlainBackup connected = source;
             return connected != null ? connected.state() : new SyncState.NotConnected(settings.source() == null ? null : settings.source().target());
         }
+
+        /** Why the source's changes are not applied as they come; or null. */
+        private String interruption() {
+            PlainBackup connected = source;
+            return switch (state()) {
+                case SyncState.Replicating _ -> null;
+                case SyncState.Failed failed -> failed.reason();
+                case SyncState.Connecting _ when connected != null -> Objects.requireNonNullElse(connected.obstacle(), "connecting or catching up");
+                case SyncState.Active _, SyncState.Connecting _, SyncState.NotConnected _ -> "it has no source to connect to";
+            };
+        }
     }
 
     /**
      * @param serverId what this server answers to "get_server_id"
      * @param readers where contents are built, and others may be waited for
+     * @param marks where recorders wait for the disk
      * @param paired who decides on databases that Understudy servers have together
      */
-    public BackupSources(String serverId, SourceLink.Network network, Executor readers, PairedDatabases paired) {
+    public BackupSources(String serverId, SourceLink.Network network, Executor readers, Executor marks, PairedDatabases paired) {
+        this.marks = marks;
         this.serverId = serverId;
         this.network = network;
         this.readers = readers;
@@ -79,9 +104,38 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         paired.connectWith(this);
     }
 
-    /** Takes a database that nobody can write yet. */
+    /** As {@link dev.understudy.server.assembly.Administration#createRecorderFile}. */
+    public void createRecorderFile(Path file, SourceSettings source, FileLocks locks) {
+        try {
+            new DatabaseCreator(locks, new LocalDisk()).create(file, SourceSchema.fetch(network, source, file));
+        } catch (OvsdbException e) {
+            throw new AdministrationException(e.getMessage(), e);
+        }
+    }
+
+    /** Empty unless the database is a recorder's. */
+    public Optional<Copies> recorder(String name) {
+        return Optional.ofNullable(pairs.get(name)).map(pair -> pair.recorder);
+    }
+
+    /** Null unless the database is a recorder's. Does not wait. */
+    public HealthFacts.Recorder recorderFacts(String name) {
+        Pair pair = pairs.get(name);
+        if (pair == null || pair.recorder == null) {
+            return null;
+        }
+        SourceSettings source = pair.settings.source();
+        return new HealthFacts.Recorder(source == null ? "" : source.target(), pair.interruption(), pair.recorder.markFile(), pair.host.storage());
+    }
+
+    /**
+     * Takes a database that nobody can write yet.
+     *
+     * @throws OvsdbException if a recorder's mark cannot be read
+     */
     public synchronized void add(DatabaseHost host, PairSettings settings) {
         Pair pair = new Pair(host, settings);
+        pair.recorder = settings.recorder() ? new Recorder(host, pair::interruption, network.timer(), marks) : null;
         pairs.put(pair.name(), pair); // Its participation may seek others as soon as it has begun.
         set(pair, null, settings);
     }
@@ -95,6 +149,9 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         Pair pair = pairs.get(name);
         if (pair == null) {
             throw new AdministrationException("Failed to find the database.");
+        } else if (settings.recorder() && (!settings.backup() || !settings.excludedTables().isEmpty())) {
+            throw new AdministrationException(name + ": this server is a recorder (see --follow), so it always copies its source's whole database"
+                    + "; to take over from the source, use: understudy migrate");
         } else if (pair.settings.backup() && !settings.backup() && settings.replica()) {
             throw new AdministrationException(name + ": this server is a read-only replica (see --replica); promote a backup instead");
         }
@@ -150,7 +207,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         boolean isOfUse = settings.backup() || settings.excludedTables().isEmpty();
         if (settings.source() != null && isOfUse) {
             pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, paired,
-                    source -> readers.execute(() -> leave(pair, source)));
+                    source -> readers.execute(() -> leave(pair, source)), pair.recorder);
             pair.source.follow(settings.source());
         }
     }
@@ -215,7 +272,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         SourceSettings told = pair.settings.source();
         SourceSettings source = new SourceSettings(remotes, told == null ? ConnectionSettings.DEFAULT : told.connection());
         PairSettings settings = new PairSettings(source, false, pair.settings.excludedTables(), pair.settings.policy(), pair.settings.model(), false);
-        PlainBackup made = new PlainBackup(pair.host, serverId, settings, network, readers, paired, other -> {});
+        PlainBackup made = new PlainBackup(pair.host, serverId, settings, network, readers, paired, other -> {}, null);
         made.follow(source);
         network.timer().schedule(() -> {
             if (!made.wasFound()) {
@@ -238,8 +295,13 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         Pair pair = pairs.remove(name);
         seekNoMore(name);
         if (pair != null) {
-            stop(pair);
+            end(pair);
         }
+    }
+
+    private static void end(Pair pair) {
+        stop(pair);
+        Optional.ofNullable(pair.recorder).ifPresent(Recorder::close);
     }
 
     /** As {@link dev.understudy.server.assembly.Administration#syncStates}. */
@@ -277,7 +339,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
     @Override
     public synchronized void close() {
         sought.keySet().forEach(this::seekNoMore);
-        pairs.values().forEach(BackupSources::stop);
+        pairs.values().forEach(BackupSources::end);
         pairs.clear();
     }
 }

@@ -22,7 +22,6 @@ import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.DatabaseOwner;
 import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.HeldSnapshots;
-import dev.understudy.serve.transact.Journal;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ReleaseGate;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -180,7 +179,7 @@ public final class DatabaseHost implements AutoCloseable {
     private void serve(History history) {
         facts.setSchema(file.database().schema().text());
         served = new ServedDatabase(file.database().schema(), history, threads.budget());
-        Journal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
+        FileJournal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
         model = new ActiveBackup(file.database(), this, journal, served, options.durability() == Durability.ALWAYS, means);
         served.serve(model);
         index.shown(file.applied().index());
@@ -582,6 +581,19 @@ public final class DatabaseHost implements AutoCloseable {
         succeed(position);
         model.execution().transactor().gate().showAhead(position.index());
         copy.converted(position);
+    }
+
+    /** Converts a recorder's copy, as its source has done. Fails with an {@link OvsdbException} as its cause if the rows do not fit the schema. */
+    CompletableFuture<Void> convertCopy(DatabaseSchema schema) {
+        return onWriter(() -> {
+            boolean isFree = !isRewriting() && snapshots.hurry().isDone();
+            if (isFree) {
+                Conversion conversion = Conversion.prepare(file.database(), schema, threads.budget(), served.dataBytes());
+                serveAnother(file.convert(conversion, "converted as at the source", dateMs()));
+            }
+            return isFree;
+        }).thenCompose(isDone -> isDone ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> { }, this::later).thenCompose(_ -> convertCopy(schema)));
     }
 
     /** Done when the last conversion is committed; fails when it may not last. */

@@ -12,6 +12,7 @@ import dev.understudy.store.record.Position;
 import dev.understudy.store.storage.DatabaseFile;
 import dev.understudy.store.storage.Syncer;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** The journal of a database that is kept in a file. Ids of transactions that the file does not hold, as they are ephemeral, are random. */
@@ -40,11 +41,16 @@ final class FileJournal implements Journal {
 
     @Override
     public Entry append(Changes changes, String comment, String client) {
+        return append(changes, dateMs -> new Provenance(dateMs, client, comment));
+    }
+
+    /** @param dated makes the provenance from the date */
+    Entry append(Changes changes, LongFunction<Provenance> dated) {
         if (!changes.isPersistent()) {
             return new Entry(file.position().index(), UuidAtom.of(uuids.nextHigh(), uuids.nextLow()), false, Provenance.NONE);
         }
         isWaiting = true;
-        Provenance provenance = new Provenance(dateMs.getAsLong(), client, comment);
+        Provenance provenance = dated.apply(dateMs.getAsLong());
         Position position = file.append(changes, provenance);
         return new Entry(position.index(), position.id(), true, provenance);
     }

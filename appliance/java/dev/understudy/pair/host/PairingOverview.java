@@ -87,6 +87,11 @@ final class PairingOverview {
     private RoleStatus apart(DatabaseHost host, SyncState state) {
         Position last = host.position();
         RoleStatus.Role follower = settings.apply(host.served().name()).replica() ? RoleStatus.Role.REPLICA : RoleStatus.Role.BACKUP;
+        if (settings.apply(host.served().name()).recorder() && state instanceof SyncState.Backup backup) {
+            return state instanceof SyncState.Replicating
+                    ? apart(host, last, follower, RoleStatus.Condition.WORKING, "recording " + backup.source() + ", which does not report who made a change")
+                    : apart(host, last, follower, RoleStatus.Condition.WAITING, "not recording");
+        }
         return switch (state) {
             case SyncState.Active active -> apart(host, last, RoleStatus.Role.ACTIVE, RoleStatus.Condition.WORKING, "read and write");
             case SyncState.Replicating(String source, var excluded) ->

@@ -217,14 +217,14 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         PairSettings pair = pair(database);
         String role = registers == null && !pair.backup() ? "standalone" : pair.replica() ? "replica" : "backup";
         return host == null || closed ? null : new Kept(host.position(), host.served().schema(), role,
-                pair.isPartial() || host.facts().isMirror(), Optional.ofNullable(host.storage().failure()).orElseGet(host::stall), all.get(database));
+                pair.isRowByRow() || host.facts().isMirror(), Optional.ofNullable(host.storage().failure()).orElseGet(host::stall), all.get(database));
     }
 
     @Override
     public Participation participation(String database, boolean follows) {
         DatabaseHost host = hosts.get(database);
         Participation there = all.get(database);
-        if (host == null || there != null || closed || pair(database).isPartial()) {
+        if (host == null || there != null || closed || pair(database).isRowByRow()) {
             return there;
         }
         Participation made = make(host, database);
@@ -496,10 +496,10 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         if (host != null && wanted.source() != null && wanted.model() == PairModel.CLUSTERED) {
             showServerId(host);
         }
-        if (host != null && wanted.isPartial()) {
-            leave(database, host, "tables are excluded from replication");
+        if (host != null && wanted.isRowByRow()) {
+            leave(database, host, wanted.recorder() ? "it is a recorder" : "tables are excluded from replication");
         }
-        if (host == null || wanted.isPartial()
+        if (host == null || wanted.isRowByRow()
                 || !all.containsKey(database) && host.facts().facts() == null && registers == null && successor(host).equals(Epoch.NONE)) {
             if (before == null && host != null && options.tape().isLive() && beginning(wanted, null) == InitialRole.ACTIVE) {
                 first.ask(host);
@@ -537,7 +537,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     public boolean mirror(String database) {
         DatabaseHost host = hosts.get(database);
         return host != null && all.compute(database, (name, there) -> {
-            if (there == null && !pair(database).isPartial()) {
+            if (there == null && !pair(database).isRowByRow()) {
                 host.facts().setMirror(true);
             }
             return there;

@@ -1,9 +1,13 @@
 package dev.understudy.pair.host;
 
+import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
+import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.relay.host.LocalContents;
+import dev.understudy.relay.host.SourceCalls;
 import dev.understudy.relay.host.SourceLink;
 import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
@@ -23,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a database in a file equal to that of another server, over the monitors that every OVSDB server has (ovsdb(7), "Active-Backup"). What the source
  * has takes the place of the {@link BackupContents} at once; then each change of the source is one transaction. When the source cannot be followed,
- * nothing changes in the file, and it is tried again. Any thread may call.
+ * nothing changes in the file, and it is tried again. A {@link Recorder} follows through one too. Any thread may call.
  */
 final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("replication");
@@ -33,6 +37,9 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     private final SortedSet<String> excludedTables;
     private final BackupContents contents;
     private final SourceLink link;
+    private final SourceCalls calls;
+    /** Null for a backup. */
+    private final Recorder recorder;
     private final PairedDatabases paired;
     private final Consumer<PlainBackup> leave;
     private volatile SyncState.Backup state;
@@ -51,26 +58,34 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
      * @param readers where contents are built
      * @param paired who finds out what a source is
      * @param leave called when the source is of another kind than those with which the database takes part; must not wait
+     * @param recorder null for a backup
      */
     PlainBackup(DatabaseHost host, String serverId, PairSettings settings, SourceLink.Network network, Executor readers, PairedDatabases paired,
-            Consumer<PlainBackup> leave) {
+            Consumer<PlainBackup> leave, Recorder recorder) {
+        this.recorder = recorder;
         this.host = host;
         this.leave = leave;
         this.paired = paired;
         this.following = settings.backup();
         this.source = settings.source().target();
         this.excludedTables = settings.excludedTables();
-        CopyTerms terms = new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
+        CopyTerms terms = recorder != null ? new CopyTerms.Recorder(() -> host.served().schema())
+                : new CopyTerms.Backup(serverId, host.served().schema(), excludedTables);
         this.state = new SyncState.Connecting(source);
-        this.contents = new BackupContents(host, source, this);
+        this.contents = new BackupContents(host, source, this, recorder);
         AtomicLong requestIds = new AtomicLong();
         String name = host.served().name();
         this.link = new SourceLink(name, terms, requestIds::incrementAndGet, network, readers, this, (made, plain) -> greet(name, made, plain));
+        this.calls = new SourceCalls(requestIds::incrementAndGet);
+        if (recorder != null) {
+            recorder.followThrough(link, calls);
+        }
     }
 
-    /** A copy of some tables only has records of its own, and so is not for Understudy's way of following. */
+    /** A recorder and a copy of some tables have records of their own, and so are not for Understudy's way of following. */
     private ConnectionHandler greet(String name, Connection made, Function<Connection, ConnectionHandler> plain) {
-        return excludedTables.isEmpty() ? paired.greet(name, made, connection -> plain(connection, plain), this::trouble) : plain(made, plain);
+        return excludedTables.isEmpty() && recorder == null ? paired.greet(name, made, connection -> plain(connection, plain), this::trouble)
+                : plain(made, plain);
     }
 
     /** The source is no Understudy server. */
@@ -120,7 +135,10 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     }
 
     SyncState.Backup state() {
-        return link.hasRemote() ? state : new SyncState.NotConnected(source);
+        SyncState.Backup now = state;
+        // A recorder keeps its connection while it fetches the contents again.
+        return !link.hasRemote() ? new SyncState.NotConnected(source)
+                : now instanceof SyncState.Replicating && !link.isFollowing() ? new SyncState.Connecting(source) : now;
     }
 
     /** Whether the source is connected, or has ever completed a handshake. */
@@ -156,12 +174,16 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
         switch (effect) {
             case Effect.Apply apply -> apply(apply, connection);
             case Effect.Began() -> {
-                host.execution().execute(() -> broken = false, null); // A backup begins only after a download.
+                calls.setSource(connection);
                 LOG.info("{}: replicating {}", name(), source);
                 state = new SyncState.Replicating(source, excludedTables);
             }
-            case Effect.Ended() -> interrupted();
-            case Effect.Answered _, Effect.LockChanged _ -> LOG.debug("{}: ignoring an unneeded reply from the source", name());
+            case Effect.Ended() -> {
+                calls.setSource(null);
+                interrupted();
+            }
+            case Effect.Answered(long id, JsonRpcMessage reply) -> calls.answered(id, reply);
+            case Effect.LockChanged _ -> LOG.debug("{}: ignoring an unneeded notification from the source", name());
             case Effect.ConnectedChanged changed -> LOG.debug("{}: connected: {}", name(), changed.connected());
         }
     }
@@ -174,6 +196,14 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     @Override
     public boolean isClosed() {
         return closed;
+    }
+
+    @Override
+    public void installed(UuidAtom id) {
+        broken = false;
+        if (recorder != null) {
+            recorder.reached(id);
+        }
     }
 
     @Override
@@ -205,7 +235,11 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
             return;
         }
         try {
-            host.intake().commit(database -> SourceTransaction.apply(database, change.updates()));
+            host.intake().commit(database -> SourceTransaction.apply(database, change.updates()),
+                    dateMs -> recorder != null ? recorder.provenance(dateMs, change.id(), change.isMissed()) : new Provenance(dateMs, "", ""));
+            if (recorder != null) {
+                recorder.reached(change.id());
+            }
         } catch (RuntimeException | Error e) {
             broken = true;
             link.step(new Event.ApplyFailed(String.valueOf(e.getMessage())));

@@ -54,6 +54,7 @@ final class Download {
         this.readers = readers;
         this.reservation = budget.reserve("the download of " + schema.name());
         this.last = previous;
+        then(() -> local.prepare(schema));
         then(() -> local.snapshot().thenAcceptAsync(served -> {
             old = new OldContents(served);
             predecessor = new Predecessor(served, reservation, () -> { }); // The step that notices it makes room.

@@ -2,6 +2,7 @@ package dev.understudy.relay.host;
 
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.DatabaseSnapshot;
+import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.value.UuidAtom;
 import dev.understudy.relay.replication.Staging;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -14,6 +15,11 @@ public interface LocalContents {
 
     /** What serves the copy at present. Thread-safe. */
     ServedDatabase served();
+
+    /** Begins every download. A copy that converts itself to the download's schema here can then take the rest as a difference. */
+    default CompletableFuture<Void> prepare(DatabaseSchema schema) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** The contents, with all updates that the source has sent so far. */
     CompletableFuture<DatabaseSnapshot> snapshot();

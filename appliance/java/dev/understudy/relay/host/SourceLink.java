@@ -4,6 +4,7 @@ import dev.understudy.base.memory.Account;
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.schema.DatabaseSchema;
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.net.socket.MalformedRemoteException;
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.socket.RemoteList;
@@ -19,6 +20,7 @@ import dev.understudy.relay.replication.CopyTerms;
 import dev.understudy.relay.replication.Effect;
 import dev.understudy.relay.replication.Event;
 import dev.understudy.relay.replication.Follower;
+import dev.understudy.relay.replication.SourceCheck;
 import dev.understudy.relay.replication.TableUpdates;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -39,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of a relay or a backup to its source: tells the {@link Follower} what happens there, and does what it says, one event after the other. What
- * concerns the contents is handed on. Any thread may call.
+ * The connection of a relay, a recorder or a backup to its source: tells the {@link Follower} what happens there, and does what it says, one event after the
+ * other. What concerns the contents is handed on. Any thread may call.
  */
 public final class SourceLink {
     /** After a download that did not fit, the next one waits this many times as long as it took, so that the source is not kept busy in vain. */
@@ -90,7 +92,7 @@ public final class SourceLink {
     };
 
     /** The greeting of those who need not know what the other side is. */
-    static final Greeting NO_GREETING = (made, plain) -> plain.apply(made);
+    public static final Greeting NO_GREETING = (made, plain) -> plain.apply(made);
 
     /**
      * What connections are made of.
@@ -138,7 +140,11 @@ public final class SourceLink {
      * @param readers where downloads are loaded
      */
     public SourceLink(String database, CopyTerms terms, LongSupplier requestIds, Network network, Executor readers, Keeper keeper, Greeting greeting) {
-        this.kind = terms instanceof CopyTerms.Relay ? "relay" : "backup";
+        this.kind = switch (terms) {
+            case CopyTerms.Relay _ -> "relay";
+            case CopyTerms.Recorder _ -> "recorder";
+            case CopyTerms.Backup _ -> "backup";
+        };
         this.terms = terms;
         this.readers = readers;
         this.budget = network.loops().limits().budget();
@@ -199,6 +205,21 @@ public final class SourceLink {
         }
     }
 
+    /** As {@link Follower#resume}. */
+    public synchronized void resume(DatabaseSchema schema, UuidAtom id, SourceCheck.Seen seen) {
+        follower.resume(schema, id, seen);
+    }
+
+    /** Any thread; nothing waits. */
+    public SourceCheck.Seen seen() {
+        return follower.seen();
+    }
+
+    /** Whether the source's changes are applied as they come. Any thread; nothing waits. */
+    public boolean isFollowing() {
+        return follower.isFollowing();
+    }
+
     /**
      * Follows this source from now on. A connection stays when only how it is kept is another.
      *
@@ -230,10 +251,13 @@ public final class SourceLink {
 
     /** Any certificate from the CA, even a hypervisor's, could otherwise be the source. */
     private ConnectionHandler refuse(Connection made) {
-        String why = "it has " + made.serverProof() + ", which is not in --ssl-server-certificates";
-        keeper.refused(made.name(), why);
+        keeper.refused(made.name(), describeStranger(made));
         made.close(CloseReason.local("the certificate is not in --ssl-server-certificates"));
         return NOBODY;
+    }
+
+    static String describeStranger(Connection made) {
+        return "it has " + made.serverProof() + ", which is not in --ssl-server-certificates";
     }
 
     /** The remotes that can be used, in a random order. */

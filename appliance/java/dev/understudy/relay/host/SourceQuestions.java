@@ -5,70 +5,57 @@ import dev.understudy.data.json.JsonText;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
-import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.relay.replication.Follower;
 import dev.understudy.serve.transact.Copies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /** The requests by which a relay compares its contents with those of its source. Thread-safe. */
 final class SourceQuestions implements Copies.Channel {
     private final String database;
-    private final LongSupplier requestIds;
-    private final Map<Long, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
-    /** Null while no source is followed. */
-    private volatile Connection source;
+    private final SourceCalls calls;
     /** Why this source does not compare; or null. */
     private volatile String refusal;
 
     SourceQuestions(String database, LongSupplier requestIds) {
         this.database = database;
-        this.requestIds = requestIds;
+        this.calls = new SourceCalls(requestIds);
     }
 
     /** @param connection null when the source is lost */
     void setSource(Connection connection) {
         refusal = null;
-        source = connection;
-        if (connection == null) {
-            open.values().forEach(answer -> answer.completeExceptionally(new IOException("the connection to it was lost")));
-        }
+        calls.setSource(connection);
     }
 
     @Override
     public CompletableFuture<byte[]> ask(byte[] question) {
-        long id = requestIds.getAsLong();
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        // Registered before the source is read, so that a loss of the source cannot miss it.
-        open.put(id, answer);
-        answer.whenComplete((text, failure) -> open.remove(id));
-        Connection connection = source;
-        String obstacle = connection == null ? "not connected" : refusal;
+        String obstacle = refusal;
         if (obstacle != null) {
-            answer.completeExceptionally(new IOException(obstacle));
-            return answer;
+            return CompletableFuture.failedFuture(new IOException(obstacle));
         }
-        JsonWriter request = new JsonWriter();
-        JsonRpcWriter.beginRequest(request, id, Follower.VERIFY);
-        request.beginArray().value(database).raw(question).endArray();
-        JsonRpcWriter.endRequest(request);
-        connection.send(request.toByteArray());
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        CompletableFuture<JsonRpcMessage> call = calls.call(Follower.VERIFY,
+                new JsonWriter().beginArray().value(database).raw(question).endArray().toByteArray());
+        call.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                answer.completeExceptionally(failure);
+            } else if (reply.hasResult()) {
+                answer.complete(JsonText.canonical(reply.result()));
+            } else {
+                String reason = "the source refused: " + ClientIdentity.printable(new String(JsonText.canonical(reply.error()), StandardCharsets.UTF_8));
+                refusal = reason;
+                answer.completeExceptionally(new IOException(reason));
+            }
+        });
+        answer.whenComplete((_, _) -> call.cancel(false));
         return answer;
     }
 
     /** Takes any reply of the source. */
     void answered(long id, JsonRpcMessage reply) {
-        CompletableFuture<byte[]> answer = open.get(id);
-        if (answer != null && reply.hasResult()) {
-            answer.complete(JsonText.canonical(reply.result()));
-        } else if (answer != null) {
-            String reason = "the source refused: " + ClientIdentity.printable(new String(JsonText.canonical(reply.error()), StandardCharsets.UTF_8));
-            refusal = reason;
-            answer.completeExceptionally(new IOException(reason));
-        }
+        calls.answered(id, reply);
     }
 }

@@ -5,6 +5,7 @@ import dev.understudy.data.schema.ColumnSchema;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.TableSchema;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,27 +23,43 @@ public sealed interface CopyTerms {
     /** The best monitor for it. */
     MonitorMethod method();
 
-    /** The copy has whatever schema the source has, and all that it holds (ovsdb(7), "Relay"). */
-    record Relay() implements CopyTerms {
+    /** The copy has whatever schema the source has, all its rows, and its transaction ids. */
+    sealed interface Whole extends CopyTerms {
         @Override
-        public boolean wants(String table) {
+        default boolean wants(String table) {
             return true;
         }
 
         @Override
-        public String obstacle(DatabaseSchema source) {
+        default String obstacle(DatabaseSchema source) {
             return null;
         }
 
+        @Override
+        default MonitorMethod method() {
+            return MonitorMethod.MONITOR_COND_SINCE;
+        }
+    }
+
+    /** A whole copy in memory (ovsdb(7), "Relay"). */
+    record Relay() implements Whole {
         /** Open vSwitch sends reals with 15 digits, so rows that differ there may be equal here. */
         @Override
         public DatabaseSchema schemaOfCopy(DatabaseSchema source) {
             return source.withoutRealIndexes();
         }
+    }
 
+    /**
+     * A whole copy in a file.
+     *
+     * @param present the schema of the file now
+     */
+    record Recorder(Supplier<DatabaseSchema> present) implements Whole {
         @Override
-        public MonitorMethod method() {
-            return MonitorMethod.MONITOR_COND_SINCE;
+        public DatabaseSchema schemaOfCopy(DatabaseSchema source) {
+            DatabaseSchema own = present.get();
+            return own.equals(source) ? own : source;
         }
     }
 

@@ -46,8 +46,9 @@ public sealed interface Effect {
      * is to be said.
      *
      * @param id the transaction up to which it goes; zero when the source gives no ids
+     * @param isMissed whether it sums up what the source committed before the monitor began
      */
-    record Apply(List<TableUpdates> updates, UuidAtom id) implements OfContents {
+    record Apply(List<TableUpdates> updates, UuidAtom id, boolean isMissed) implements OfContents {
         public long sizeBytes() {
             long bytes = 0;
             for (TableUpdates part : updates) {

@@ -56,7 +56,7 @@ public final class Follower {
     private final List<Effect> heldBack = new ArrayList<>();
     /** Whether the source has been followed on this connection. */
     private boolean hasBegun;
-    private Phase phase = Phase.APART;
+    private volatile Phase phase = Phase.APART;
     private String source;
     private long awaitedId;
     private MonitorMethod method;
@@ -100,6 +100,28 @@ public final class Follower {
     /** As {@link SourceCheck#requireCluster}. Call between connections. */
     public void requireCluster(String id) {
         check.requireCluster(id);
+    }
+
+    /**
+     * Continues from a copy that an earlier process made. Call before the first connection.
+     *
+     * @param id the source's last transaction in the copy; zero to download everything
+     * @param seen as for {@link SourceCheck#stayWith}
+     */
+    public void resume(DatabaseSchema copied, UuidAtom id, SourceCheck.Seen seen) {
+        schema = copied;
+        lastId = id;
+        check.stayWith(seen);
+    }
+
+    /** Thread-safe. */
+    public SourceCheck.Seen seen() {
+        return check.seen();
+    }
+
+    /** Whether the source's changes are applied as they come. Thread-safe. */
+    public boolean isFollowing() {
+        return phase == Phase.FOLLOWING;
     }
 
     /** Takes note of what happened, and says what is to be done. */
@@ -156,7 +178,7 @@ public final class Follower {
             effects.add(new Effect.Pause());
         }
         switch (terms) {
-            case CopyTerms.Relay() -> askForServer();
+            case CopyTerms.Whole _ -> askForServer();
             case CopyTerms.Backup backup -> {
                 enter(Phase.IDENTITY_REQUESTED);
                 ask(SourceRequests::getServerId);
@@ -340,7 +362,7 @@ public final class Follower {
         if (!toldChangeAware) {
             toldChangeAware = true;
             tell(SourceRequests::setDatabaseChangeAware);
-            if (toldSchema != null && terms instanceof CopyTerms.Relay) {
+            if (toldSchema != null && terms instanceof CopyTerms.Whole) {
                 effects.add(new Effect.Send(SourceRequests.notification(EACH_TRANSACTION)));
             }
         }
@@ -431,7 +453,7 @@ public final class Follower {
             return false;
         }
         lastId = id;
-        effects.add(new Effect.Apply(parts, id));
+        effects.add(new Effect.Apply(parts, id, phase != Phase.FOLLOWING));
         return true;
     }
 
@@ -482,7 +504,7 @@ public final class Follower {
                 if (ours && phase == Phase.FOLLOWING) {
                     monitored = false;
                     askForSchema();
-                } else if (servers && terms instanceof CopyTerms.Relay) { // The source is shutting down, which a backup must not report as a failure.
+                } else if (servers && terms instanceof CopyTerms.Whole) { // The source is shutting down, which a backup must not report as a failure.
                     giveUp("the source canceled the monitor of its _Server database");
                 }
             }

@@ -15,7 +15,17 @@ public final class SourceCheck {
     private final String database;
     private String clusterId;
     private SourceRows rows = new SourceRows();
-    private long leastIndex;
+    private volatile Seen seen = Seen.NOTHING;
+    private boolean staysWithCluster;
+
+    /**
+     * How far the source had come on the servers that were accepted.
+     *
+     * @param clusterId null if none of them was in a cluster
+     */
+    public record Seen(String clusterId, long index) {
+        public static final Seen NOTHING = new Seen(null, 0);
+    }
 
     public SourceCheck(String database) {
         this.database = database;
@@ -31,6 +41,17 @@ public final class SourceCheck {
         clusterId = id;
     }
 
+    /** Continues from what an earlier process saw. From now on, only the first cluster that was seen is accepted, because indexes hold only within it. */
+    void stayWith(Seen earlier) {
+        seen = earlier;
+        staysWithCluster = true;
+    }
+
+    /** Thread-safe. */
+    Seen seen() {
+        return seen;
+    }
+
     /** Starts on a new connection. */
     public void reset() {
         rows = new SourceRows();
@@ -43,22 +64,24 @@ public final class SourceCheck {
         if (row == null) {
             return "server does not have " + database + " database";
         } else if (clusterId != null && !clusterId.equalsIgnoreCase(row.clusterId())) {
-            return otherCluster();
+            return otherCluster(clusterId);
+        } else if (staysWithCluster && seen.clusterId() != null && row.schema() != null && !seen.clusterId().equals(row.clusterId())) {
+            return otherCluster(seen.clusterId());
         }
-        String obstacle = row.obstacle(leastIndex);
+        String obstacle = row.obstacle(seen.index());
         if (obstacle == null && row.index() != null) {
-            leastIndex = Math.max(leastIndex, row.index());
+            seen = new Seen(row.clusterId(), Math.max(seen.index(), row.index()));
         }
         return obstacle;
     }
 
     /** Returns why a server that refuses the monitor must be left, or null. */
     public String withoutMonitor() {
-        return clusterId == null ? null : otherCluster();
+        return clusterId == null ? null : otherCluster(clusterId);
     }
 
-    private String otherCluster() {
-        return "database server is not in cluster " + clusterId + "; trying another server";
+    private static String otherCluster(String id) {
+        return "database server is not in cluster " + id + "; trying another server";
     }
 
     /** The schema that the server reports. Call only if it may be followed. */

@@ -13,17 +13,17 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Reads what a source sends. */
-final class SourceMessages {
+public final class SourceMessages {
     private SourceMessages() {}
 
     /** The id of the request that a message answers, or -1 when none of ours can have had it. */
-    static long idOf(JsonRpcMessage message) {
+    public static long idOf(JsonRpcMessage message) {
         JsonReader id = message.id();
         return id.peek() == JsonToken.NUMBER && id.readNumber() ? id.longValue() : -1;
     }
 
     /** Reads the schema of a database. */
-    static DatabaseSchema schema(byte[] text, String database) {
+    public static DatabaseSchema schema(byte[] text, String database) {
         DatabaseSchema schema = SchemaReader.read(text);
         if (!schema.name().equals(database)) {
             throw new OvsdbException(ErrorTag.SYNTAX_ERROR, "requested the schema of " + database + ", but the source sent that of " + schema.name());
@@ -32,7 +32,7 @@ final class SourceMessages {
     }
 
     /** The names in the answer to "list_dbs". */
-    static Set<String> names(JsonReader reader) {
+    public static Set<String> names(JsonReader reader) {
         Set<String> names = new HashSet<>();
         reader.beginArray();
         while (reader.nextElement()) {

@@ -93,7 +93,7 @@ public record Configuration(SortedMap<String, RemoteSettings> remotes, SortedMap
         SourceSettings source = sync.followed() == null ? null
                 : new SourceSettings(sync.followed(), ConnectionSettings.DEFAULT.withProbeInterval(sync.probeIntervalMs()));
         return new PairSettings(source, sync.backup(), sync.excludedTables().of(database), policy, model,
-                sync.replica() || options.replica());
+                sync.replica() || options.replica(), sync.recorder());
     }
 
     /** The same with another thing said of all databases at once. */

@@ -125,6 +125,7 @@ public final class ConfigurationReader {
                 case "sync_probe_interval" -> sync = sync.withProbeInterval(integer("sync_probe_interval"));
                 case "is_backup" -> sync = sync.withBackup(reader.readBoolean());
                 case "is_replica" -> sync = sync.withReplica(reader.readBoolean());
+                case "is_recorder" -> sync = sync.withRecorder(reader.readBoolean());
                 case EXTENSIONS -> readExtensions();
                 default -> skip(reader.name());
             }

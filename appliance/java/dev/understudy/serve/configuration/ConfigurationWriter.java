@@ -38,7 +38,7 @@ public final class ConfigurationWriter {
         }
         out.name("sync_exclude").value(sync.excludedTables().toString());
         out.name("sync_probe_interval").value(sync.probeIntervalMs());
-        out.name("is_backup").value(sync.backup()).name("is_replica").value(sync.replica()).endObject();
+        out.name("is_backup").value(sync.backup()).name("is_replica").value(sync.replica()).name("is_recorder").value(sync.recorder()).endObject();
     }
 
     private void writePairs(Configuration configuration) {

@@ -7,7 +7,7 @@ package dev.understudy.serve.health;
 public enum FindingCode {
     TOO_FEW_BACKUPS("backups"), WRITES_REFUSED("writes"), NO_ACTIVE_SERVER("source"), SOURCE_UNREACHABLE("source"), SOURCE_REFUSES_WRITES("source"),
     RELAY_DISCONNECTED("source"), CATCHING_UP("sync"), ROLE_CHANGING("role"), REPLICATION_IO_ERROR("role"), REPLICATION_STOPPED("role"),
-    DATABASE_NOT_SHARED("trouble"), VOTER_UNREACHABLE("voters"), VOTER_FAULT("voter"), WITNESS_NOT_VOTING("role"),
+    DATABASE_NOT_SHARED("trouble"), VOTER_UNREACHABLE("voters"), VOTER_FAULT("voter"), WITNESS_NOT_VOTING("role"), NOT_RECORDING("source"),
 
     NO_LEADER("role"), MEMBER_UNRESPONSIVE("members"), MEMBER_JOINING("role"), MEMBER_LEAVING("role"), MEMBER_STOPPED("role"), CATCH_UP_STALLED("progress"),
 

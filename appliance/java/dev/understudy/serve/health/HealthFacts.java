@@ -97,6 +97,14 @@ public record HealthFacts(String database, Part part, Disk disk, List<DeafRemote
     public record Relay(String source, boolean isAvailable, boolean isConnected, String refusal) implements Part {}
 
     /**
+     * It records another server's database in a file.
+     *
+     * @param obstacle why it is not recording; or null
+     * @param mark the file in which it remembers the source's cluster and index
+     */
+    public record Recorder(String source, String obstacle, Path mark, Storage storage) implements Part {}
+
+    /**
      * The file of a copy.
      *
      * @param failure why it cannot be written, or not relied on; or null

@@ -76,6 +76,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             case HealthFacts.Copy copy -> judge.copy(copy);
             case HealthFacts.Member member -> judge.member(member);
             case HealthFacts.Relay relay -> judge.relay(relay);
+            case HealthFacts.Recorder recorder -> judge.recorder(recorder);
         };
         judge.remotes(facts.deaf(), facts.isReachable());
         judge.audit(facts.audit(), facts.part());
@@ -95,7 +96,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             case HealthFacts.Copy copy when copy.status().roleStatus().role() != RoleStatus.Role.REPLICA ->
                     Resilience.ofPair(copy.mode(), copy.status().roleStatus().policy(), copy.status().roleStatus().register(), copy.voters());
             case HealthFacts.Member member -> Resilience.ofCluster(member.voters());
-            case HealthFacts.Copy _, HealthFacts.Relay _ -> Resilience.NONE;
+            case HealthFacts.Copy _, HealthFacts.Relay _, HealthFacts.Recorder _ -> Resilience.NONE;
         };
     }
 
@@ -458,6 +459,22 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             return relay.isConnected();
         }
 
+        // ---- a recorder ----
+
+        boolean recorder(HealthFacts.Recorder recorder) {
+            storage(recorder.storage(), Remedy.NONE);
+            String obstacle = recorder.obstacle();
+            if (obstacle != null) {
+                Remedy retries = Remedy.of("the recorder keeps retrying, and records what it misses as one net change");
+                add(FindingCode.NOT_RECORDING, Health.DEGRADED, "not recording " + recorder.source() + ": " + obstacle,
+                        obstacle.contains("has stale data") || obstacle.contains("is not in cluster")
+                                ? retries.then("if the source was rebuilt or restored on purpose, stop the recorder, and start it again after", "rm",
+                                        recorder.mark().toString())
+                                : retries.then(connectionTest(recorder.source())));
+            }
+            return obstacle == null;
+        }
+
         // ---- the archive and the comparisons ----
 
         void audit(HealthFacts.Audit audit, HealthFacts.Part part) {
@@ -494,6 +511,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                             + " (switch over first if it is active), run", "rejoin", "--replace");
                     case HealthFacts.Member _ -> appctl("a member that differs from the majority repairs itself; otherwise remove the faulty member and "
                             + "join it again", "cluster/kick", database, "SERVER");
+                    case HealthFacts.Recorder _ -> Remedy.of("the recorder downloads the database again automatically; if this repeats, report it as a bug");
                     case HealthFacts.Relay _ -> Remedy.of("the relay downloads the database again automatically; if this repeats, report it as a bug");
                 });
             }

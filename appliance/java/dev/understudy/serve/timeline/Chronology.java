@@ -61,6 +61,8 @@ record Chronology(Archive archive, TimeText times) {
             throw refusal(dateMs, "is before the archive, which starts at " + times.format(startMs));
         } else if (from.compareTo(to) > 0 || isContradicted(last) || isContradicted(next)) {
             throw refusal(dateMs, "is ambiguous: the dates of the transactions are out of order or in the future, so a server's clock may have been wrong");
+        } else if (next != null && next.provenance().isNetChange()) {
+            throw refusal(dateMs, "is ambiguous: this server missed transactions around that time, and has only their net change");
         } else if (next == null && lag != null) {
             throw refusal(dateMs, "is after the last archived transaction, and " + lag);
         }

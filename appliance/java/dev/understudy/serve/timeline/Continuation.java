@@ -58,7 +58,7 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
             }
             HistoryCursor.Step step = steps.list().get(next);
             if (step.provenance() != null) {
-                writer.append(step.id(), id(step.id(), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
+                writer.append(step.id(), id(archivedId(step), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
             } else if (step.id().equals(step.parent()) && step.changes().isPersistent()) {
                 // A fresh copy has corrected the contents.
                 begin(next + 1, Segment.Start.GAP);
@@ -70,6 +70,11 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
     /** Open vSwitch's compaction leaves a record that looks like a transaction on an empty database. The database was never empty then. */
     private static boolean mayBeSnapshot(HistoryCursor.Step step) {
         return step.provenance() != null && step.provenance().comment().startsWith("compact") && step.provenance().client().isEmpty();
+    }
+
+    /** A recorder's transactions keep the ids of its source. */
+    static UuidAtom archivedId(HistoryCursor.Step step) {
+        return step.provenance() == null || step.provenance().source() == null ? step.id() : step.provenance().source().id();
     }
 
     /** A rollback leads to an earlier position, whose id is taken. */
@@ -113,7 +118,7 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
     private int firstUnknown(Archive archive, int from) {
         List<HistoryCursor.Step> list = steps.list();
         Map<String, Integer> following = new HashMap<>();
-        IntStream.range(from, list.size()).forEach(step -> following.put(TransactionId.of(list.get(step).id()), step + 1));
+        IntStream.range(from, list.size()).forEach(step -> following.put(TransactionId.of(archivedId(list.get(step))), step + 1));
         int[] first = {from};
         int[] searched = {0};
         archive.scan(archive.start(), archive.end(), true, null, Archive.tolerating(_ -> { }, (transaction, _) -> {

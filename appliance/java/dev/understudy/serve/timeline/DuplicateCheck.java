@@ -55,7 +55,7 @@ record DuplicateCheck(Plan plan) {
         return " have the same " + key.stream().map(ColumnSchema::name).collect(Collectors.joining(", ")) + " as";
     }
 
-    private static List<Datum> values(List<ColumnSchema> columns, Datum[] row) {
+    static List<Datum> values(List<ColumnSchema> columns, Datum[] row) {
         return columns.stream().map(column -> row[column.index()]).toList();
     }
 

@@ -39,7 +39,7 @@ final class Leader {
         isReserved |= reserveMs > 0;
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> request = null;
-        String obstacle = "earlier writes are not committed yet, or have not reached this server";
+        String obstacle = source() != null ? "the source does not respond" : "earlier writes are not committed yet, or have not reached this server";
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(CATCH_UP_LIMIT_SECONDS);
         for (int poll = 0; !done.isDone(); poll++) {
             requireEntitled();
@@ -47,7 +47,7 @@ final class Leader {
             obstacle = hasFailed ? request.exceptionNow().getMessage() : obstacle;
             if (System.nanoTime() - endNs >= 0) {
                 throw new ArchiveException("nothing was changed: " + (served.get().model().service() instanceof ClientService.Refusing refusing
-                        ? refusing.reason() : obstacle) + "; see \"understudy status\" for the server that accepts writes");
+                        ? refusing.reason() : obstacle) + "; see \"understudy status\"" + (source() != null ? "" : " for the server that accepts writes"));
             } else if (hasFailed || poll % REPEAT_POLLS == 0) {
                 request = copies.catchUp(served.get(), reserveMs);
                 request.thenRun(() -> done.complete(null));
@@ -62,8 +62,13 @@ final class Leader {
         return database;
     }
 
+    /** Null unless this server is a recorder. */
+    Copies.Source source() {
+        return copies.source();
+    }
+
     private void requireEntitled() {
-        if (served.get().model().service() instanceof ClientService.Backup) {
+        if (source() == null && served.get().model().service() instanceof ClientService.Backup) {
             throw new ArchiveException("nothing was changed: this server is a backup or replica; run the command on the active server");
         } else if (isAbandoned.getAsBoolean()) {
             throw new ArchiveException("nothing was changed: the command was interrupted");
@@ -71,7 +76,7 @@ final class Leader {
     }
 
     /** Waits for the answer to the command's transaction. Returns null if the time runs out or the operator leaves. */
-    byte[] await(CompletableFuture<byte[]> answer, int limitSeconds) {
+    <T> T await(CompletableFuture<T> answer, int limitSeconds) {
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
         do {
             pause(answer);
@@ -86,7 +91,7 @@ final class Leader {
 
     /** Ends a reservation that was not used, by replacing it with the shortest one. */
     void release() {
-        if (isReserved) {
+        if (isReserved && source() == null) {
             copies.catchUp(served.get(), 1);
         }
     }

@@ -33,13 +33,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The transaction of an undo or a restore. It takes the way of a client's transaction, so a cluster's follower forwards it. */
+/** The transaction of an undo or a restore. It takes the way of a client's transaction, so a cluster's follower forwards it. See also {@link SourceCommit}. */
 final class OperatorTransaction implements PendingTransaction.Client {
-    private static final int ANSWER_LIMIT_SECONDS = 120;
+    static final int ANSWER_LIMIT_SECONDS = 120;
     /** A guard for a weak reference reads a whole table on the writer. Beyond this, only the last rehearsal finds a new reference. */
-    private static final long GUARD_LIMIT_ROWS = 500_000;
+    static final long GUARD_LIMIT_ROWS = 500_000;
     /** How often the text exists while its buffer grows, and what a row takes while the transaction is executed. */
-    private static final int TEXT_COPIES = 3;
+    static final int TEXT_COPIES = 3;
     private static final int ROW_BYTES = 300;
     private static final String UNKNOWN = "it is not known whether the change was committed; check with \"understudy log\" on the active server or leader";
 
@@ -71,6 +71,10 @@ final class OperatorTransaction implements PendingTransaction.Client {
         /** Whether a guard has failed: a row has changed since the plan was made. The end of the reservation counts too. */
         boolean isOutdated() {
             return tag.equals(ErrorTag.TIMED_OUT.word());
+        }
+
+        String tag() {
+            return tag;
         }
 
         boolean isReadOnly() {
@@ -161,6 +165,10 @@ final class OperatorTransaction implements PendingTransaction.Client {
         return effects.join();
     }
 
+    JsonRpcMessage request() {
+        return request;
+    }
+
     void commit() throws RefusedException {
         MessageId id = new MessageId(request.text(), request.idFrom(), request.idTo());
         PendingTransaction transaction = new PendingTransaction(this, database, request, id, System.nanoTime());
@@ -180,14 +188,14 @@ final class OperatorTransaction implements PendingTransaction.Client {
         requireSuccess(reply.result());
     }
 
-    private static void requireSuccess(JsonReader results) throws RefusedException {
+    static void requireSuccess(JsonReader results) throws RefusedException {
         results.beginArray();
         while (results.nextElement()) {
             requireNoError(results);
         }
     }
 
-    private static void requireNoError(JsonReader result) throws RefusedException {
+    static void requireNoError(JsonReader result) throws RefusedException {
         if (result.peek() != JsonToken.OBJECT) {
             result.skipValue();
             return;

@@ -53,7 +53,8 @@ public record ReportText(Report report) {
     }
 
     public static String client(Provenance provenance) {
-        return provenance.client().isEmpty() ? "(client not recorded)" : provenance.client();
+        return provenance.client().isEmpty() ? "(client not recorded)"
+                : provenance.client().equals(Provenance.UNREPORTED) ? "(client unknown: Open vSwitch does not report it)" : provenance.client();
     }
 
     /** Leaves out the middle of a long comment. Tools put their name first and the command last. */

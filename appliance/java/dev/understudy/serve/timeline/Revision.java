@@ -23,10 +23,14 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The commands undo and restore on a running database: plans the change, tries it, and commits it if that was asked for. */
 final class Revision {
@@ -38,6 +42,7 @@ final class Revision {
     private static final int MOMENT_LIMIT_MS = 30_000;
     /** A reservation lasts this long, plus twice the time that all attempts have taken, so that a large change or a slow link fits in. */
     private static final int RESERVE_MS = 1_000;
+    private static final Logger LOG = LoggerFactory.getLogger("archive");
 
     private final Archive archive;
     private final ServedDatabase database;
@@ -238,12 +243,29 @@ final class Revision {
             throw OperatorTransaction.RefusedException.outdated();
         }
         HistoryCursor cursor = new HistoryCursor(database.history(), database.history().head());
-        transaction.commit();
-        String id = cursor.peek(database.history().head()).list().stream().filter(step -> step.provenance() != null)
-                .filter(step -> step.provenance().comment().equals(comment)).map(step -> " as " + TransactionId.of(step.id())
-                        + (fingerprint(RowDelta.of(step.changes())) == fingerprint(effects) ? ""
-                                : "; warning: a client wrote at the same moment, so check the effects with \"understudy show\""))
+        Predicate<HistoryCursor.Step> isOurs = step -> step.provenance().comment().equals(comment);
+        if (leader.source() == null) {
+            transaction.commit();
+        } else {
+            new SourceCommit(leader, plan, planned.snapshot(), effects).commit(transaction.request());
+            awaitRecord();
+            // Monitors carry no comments, and may merge transactions.
+            Set<RowKey> rows = effects.stream().map(RowDelta::key).collect(Collectors.toSet());
+            isOurs = step -> RowDelta.of(step.changes()).stream().map(RowDelta::key).collect(Collectors.toSet()).containsAll(rows);
+        }
+        String id = cursor.peek(database.history().head()).list().stream().filter(step -> step.provenance() != null).filter(isOurs)
+                .map(step -> " as " + TransactionId.of(Continuation.archivedId(step)) + (fingerprint(RowDelta.of(step.changes())) == fingerprint(effects) ? ""
+                        : "; warning: a client wrote at the same moment, so check the effects with \"understudy show\""))
                 .findFirst().orElse("");
         return List.of(new Report.Notice(COMMITTED, comment + " is committed" + id));
+    }
+
+    /** The change is committed in any case. Without its record, the answer only lacks the id. */
+    private void awaitRecord() {
+        try {
+            leader.catchUp(0);
+        } catch (ArchiveException e) {
+            LOG.debug("{}: the recorder has not seen its own change yet: {}", database.name(), e.getMessage());
+        }
     }
 }

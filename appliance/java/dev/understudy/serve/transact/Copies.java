@@ -1,5 +1,6 @@
 package dev.understudy.serve.transact;
 
+import dev.understudy.net.wire.JsonRpcMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,22 @@ public interface Copies {
     interface Channel {
         /** Does not block. The result fails, with a reason for operators, if that server cannot answer. */
         CompletableFuture<byte[]> ask(byte[] question);
+    }
+
+    /** The server that a recorder follows, and that decides on its writes. */
+    interface Source {
+        /** Sends a "transact" request. Does not block. The result fails if the connection is missing or lost. */
+        CompletableFuture<JsonRpcMessage> transact(byte[] params);
+    }
+
+    /** Null unless this copy is a recorder's. */
+    default Source source() {
+        return null;
+    }
+
+    /** Whether these contents only stand in until the first download, and are no state that the database ever had. */
+    default boolean isBlank(ServedDatabase database) {
+        return false;
     }
 
     /** By the names that operators know. */

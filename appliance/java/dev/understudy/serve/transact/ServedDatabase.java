@@ -220,7 +220,7 @@ public final class ServedDatabase implements CommitListener {
      * @param digest what history must know of the changes
      * @param persistent whether more than ephemeral columns changed
      * @param exact whether no client can know the id with other contents of ephemeral columns
-     * @param provenance of a rollback; null if the changes stand for transactions that this server has missed
+     * @param provenance of a rollback or a net change; null if the changes stand for missed transactions, and are not to be archived
      */
     public void replaced(UuidAtom id, Changes changes, ChangeDigest digest, boolean persistent, boolean exact, Provenance provenance) {
         beforeCommit.run();

@@ -19,6 +19,7 @@ import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.server.drain.Drain;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,13 @@ public interface Administration extends AutoCloseable {
      * @throws AdministrationException such as {@code ovsdb error: p.db: already open}
      */
     String addDatabase(String file, DatabaseSettings.FileKind kind, Function<String, PairSettings> pair);
+
+    /**
+     * Creates an empty database file with the schema of a recorder's source. Blocks.
+     *
+     * @throws AdministrationException if the schema cannot be fetched, or the file cannot be created
+     */
+    void createRecorderFile(Path file, SourceSettings source);
 
     /** Opens a database file and serves it, whatever its kind, as one that nobody has said anything about. */
     default String addDatabase(String file) {

@@ -116,7 +116,7 @@ public final class ConfigurationCheck {
         }
     }
 
-    /** Null if the file is unusable, which is a fault unless the server can repair it. */
+    /** Null if the file is unusable, which is a fault unless the server can repair or create it. */
     private StoredDatabase read(String entry, Configuration wanted) {
         try {
             return StoredDatabase.read(Path.of(entry));
@@ -124,7 +124,9 @@ public final class ConfigurationCheck {
             faults.add(e.getMessage());
         } catch (OvsdbException e) {
             Path file = Path.of(entry);
-            if (!context.repairsItself() || Files.isDirectory(file)
+            if (wanted.sync().recorder() && Files.notExists(file)) {
+                return null;
+            } else if (!context.repairsItself() || Files.isDirectory(file)
                     || !StoredDatabase.isRepairable(file, wanted.pair(entry, "", context.failover()).source() != null)) {
                 faults.add(e.getMessage());
             }

@@ -15,6 +15,8 @@ import dev.understudy.serve.configuration.ParsedConfiguration;
 import dev.understudy.serve.configuration.RemoteSettings;
 import dev.understudy.serve.configuration.SourceSettings;
 import dev.understudy.serve.configuration.SyncSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -336,7 +338,11 @@ public final class Configurator {
     }
 
     private String open(String name, FileKind kind, Configuration configuration) {
-        return server.addDatabase(name, kind, database -> {
+        PairSettings common = configuration.pair(name, "", failover);
+        if (common.recorder() && common.source() != null && Files.notExists(Path.of(name))) {
+            server.createRecorderFile(Path.of(name), common.source());
+        }
+        return server.addDatabase(name, common.recorder() ? FileKind.STANDALONE : kind, database -> {
             PairSettings pair = configuration.pair(name, database, failover);
             pairs.put(name, pair);
             return pair;

@@ -75,11 +75,12 @@ final class HealthWatch implements AutoCloseable {
      * @param self how this server is called
      * @param pair what one of them was told
      * @param obstacle why the server that one of them was told of cannot be reached, or null
+     * @param recorder the state of one of them if it is a recorder's, else null
      */
     record Sources(Databases databases, Map<String, DatabaseHost> hosts, Clusters clusters, Supplier<List<DatabaseStatus>> copies,
-            Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle, Relays relays,
-            Remotes remotes, Tls tls, FailoverSettings failover, Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget,
-            ReadinessWatch readiness, Drain drain) {}
+            Supplier<ServerId> self, Function<String, PairSettings> pair, Function<String, String> obstacle,
+            Function<String, HealthFacts.Recorder> recorder, Relays relays, Remotes remotes, Tls tls, FailoverSettings failover,
+            Supplier<VoterTrouble> voter, Audits audits, MemoryBudget budget, ReadinessWatch readiness, Drain drain) {}
 
     /** @param dateMs ms since 1970 */
     HealthWatch(Sources sources, LongSupplier dateMs) {
@@ -168,7 +169,10 @@ final class HealthWatch implements AutoCloseable {
         String name = database.name();
         ServiceModel model = database.model();
         DatabaseHost host = sources.hosts().get(name);
-        if (host != null && status != null) {
+        HealthFacts.Recorder recorder = sources.recorder().apply(name);
+        if (recorder != null) {
+            return recorder;
+        } else if (host != null && status != null) {
             PairSettings pair = sources.pair().apply(name);
             String partner = pair.source() == null || pair.followsGroup() ? null : pair.source().target();
             return new HealthFacts.Copy(status, sources.self().get(), sources.failover().mode(), sources.failover().voters(), sources.voter().get(), partner,

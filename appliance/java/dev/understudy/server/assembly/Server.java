@@ -141,7 +141,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.remotes = new Remotes(sessions, loops, tls.tls(), options.runDirectory(), threads.administration(), options.tape().isLive());
         SourceLink.Network network = new SourceLink.Network(loops, tls.tls(), options.runDirectory(), threads.timer(), this::nowMs,
                 new SplittableRandom(id.low()));
-        this.backups = new BackupSources(id.toString(), network, threads.encoders(), participations);
+        this.backups = new BackupSources(id.toString(), network, threads.encoders(), threads.administration(), participations);
         Function<String, Execution.Means> means = name -> threads.means("writer-" + name, this::nowMs);
         this.relays = new Relays(network, means, this);
         Credentials secret = options.clusterSecret() == null ? null : SecretKeys.of(options.clusterSecret()::secrets, "members");
@@ -156,7 +156,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
                 () -> remotes.takeClients() && health().values().stream().allMatch(HealthJudgement::isServing));
         this.drain = new Drain(mover);
         this.health = new HealthWatch(new HealthWatch.Sources(databases, hosts, clusters, participations::known,
-                () -> participations.pairing().server(), backups::settings, backups::obstacle, relays, remotes, tls.tls(),
+                () -> participations.pairing().server(), backups::settings, backups::obstacle, backups::recorderFacts, relays, remotes, tls.tls(),
                 options.failover(), participations::voterTrouble, audits, threads.budget(), readiness, drain), options.tape()::dateMs);
         participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         Optional.ofNullable(participations.group()).ifPresent(group -> group.setProfile(() -> profile(Probe.ALL).encode()));
@@ -243,9 +243,19 @@ public final class Server implements Administration, Sessions.Converter, Databas
         if (columnDiffs && !options.columnDiff()) {
             host.enableColumnDiffs();
         }
-        backups.add(host, pair.apply(host.served().name()));
+        try {
+            backups.add(host, pair.apply(host.served().name()));
+        } catch (OvsdbException e) {
+            hosts.remove(host.served().name()).close();
+            throw new AdministrationException(e.getMessage(), e);
+        }
         added(host.served());
         return host.served().name();
+    }
+
+    @Override
+    public void createRecorderFile(Path file, SourceSettings source) {
+        backups.createRecorderFile(file, source, fileLocks);
     }
 
     /** Throws for the file of a cluster's member too, after repairing it if need be. */
@@ -312,7 +322,8 @@ public final class Server implements Administration, Sessions.Converter, Databas
             String name = database.name();
             Optional.ofNullable(censuses.remove(name)).ifPresent(Census::close);
             censuses.put(name, new Census(database, threads.budget(), threads.database("census")));
-            Copies copies = host != null ? participations.copies(name) : file != null ? clusters.copies(name) : relays.copies(name);
+            Copies copies = host != null ? backups.recorder(name).orElseGet(() -> participations.copies(name))
+                    : file != null ? clusters.copies(name) : relays.copies(name);
             HistoryWriter history = histories.computeIfAbsent(name, any -> new HistoryWriter(file, threads));
             history.follow(database, copies);
             audits.follow(database, file, copies, () -> health.isCurrent(name));

@@ -16,7 +16,6 @@ public final class RecordWriter {
     private static final byte[] DATE = JsonWriter.encodeName(RecordMember.DATE.word());
     private static final byte[] COMMENT = JsonWriter.encodeName(RecordMember.COMMENT.word());
     private static final byte[] IS_DIFF = JsonWriter.encodeName(RecordMember.IS_DIFF.word());
-    private static final byte[] CLIENT = JsonWriter.encodeName(ClientText.MEMBER);
 
     private RecordWriter() {}
 
@@ -42,7 +41,7 @@ public final class RecordWriter {
     /** Writes the members of a transaction's record that are not tables. */
     public static void writeMembers(JsonWriter writer, Provenance provenance, boolean differences) {
         if (!provenance.client().isEmpty()) {
-            writer.name(COMMENT).beginObject().name(CLIENT).value(provenance.client()).endObject();
+            ClientText.write(writer.name(COMMENT), provenance);
         }
         writeMembers(writer, provenance.dateMs(), null, provenance.comment(), differences);
     }

@@ -24,7 +24,7 @@ public final class TransactionReader {
     private int start;
     private Position position;
     private long dateMs;
-    private String client = "";
+    private ClientText client = ClientText.NONE;
     private String comment = "";
     private Fork fork;
     private EphemeralColumns ephemeral;
@@ -90,7 +90,7 @@ public final class TransactionReader {
     private Transaction begin() {
         position = null;
         dateMs = 0;
-        client = "";
+        client = ClientText.NONE;
         comment = "";
         fork = null;
         ephemeral = null;
@@ -104,7 +104,7 @@ public final class TransactionReader {
 
     /** The date, client and comment of the record applied last. */
     public Provenance provenance() {
-        return new Provenance(dateMs, client, comment);
+        return new Provenance(dateMs, client.client(), comment, client.source());
     }
 
     /** What the record applied last says about a new epoch, or null. */
@@ -164,7 +164,7 @@ public final class TransactionReader {
             comment = reader.readString();
             return;
         }
-        String named = isObject ? ClientText.read(reader) : null;
+        ClientText named = isObject ? ClientText.read(reader) : null;
         if (named != null) {
             client = named;
             return;

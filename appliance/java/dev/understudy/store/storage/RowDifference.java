@@ -63,7 +63,8 @@ public record RowDifference(TableSchema table, UuidAtom uuid, Datum[] before, Da
         writer.endArray().name("columns").beginArray().value("_uuid").endArray().name("until").value("!=").name("rows").beginArray().endArray().endObject();
     }
 
-    private static void clause(JsonWriter writer, ColumnSchema column, String function, Datum value) {
+    /** Writes one condition of a "where". */
+    public static void clause(JsonWriter writer, ColumnSchema column, String function, Datum value) {
         ExactDatumWriter.write(writer.beginArray().value(column.name()).value(function), column.type(), value);
         writer.endArray();
     }

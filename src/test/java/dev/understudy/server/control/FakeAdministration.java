@@ -18,6 +18,7 @@ import dev.understudy.server.assembly.Audits;
 import dev.understudy.server.assembly.ConfigurationCheck;
 import dev.understudy.server.assembly.Observation;
 import dev.understudy.server.drain.Drain;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,11 @@ public final class FakeAdministration implements Administration {
     @Override
     public synchronized List<String> listDatabases() {
         return List.copyOf(databases);
+    }
+
+    @Override
+    public void createRecorderFile(Path file, SourceSettings source) {
+        throw new AdministrationException(file + ": this server has no source");
     }
 
     @Override

@@ -88,7 +88,8 @@ class OvnRecorderTest {
             assertNotEquals(WatchingClient.ZERO, taps.taps().get(members.indexOf(followed())).asked().getLast(), "it asked for the whole database");
         }
         undoADeletion();
-        assertTrue(recorder.requireStatesOf(file(members.indexOf(leader()))) > 10);
+        recorder.awaitEqual(members.getFirst(), NORTHBOUND);
+        assertTrue(recorder.requireStatesOf(file(0)) > 10);
 
         recorder.server().kill();
         members.forEach(ServerProcess::kill);

@@ -9,6 +9,7 @@ import dev.understudy.serve.timeline.Request;
 import dev.understudy.serve.timeline.Timeline;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchivedTransaction;
+import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -76,7 +78,8 @@ record Recorded(ServerProcess server, Path file) implements AutoCloseable {
     }
 
     /**
-     * Checks that the archive's first state, and that after each transaction, is one of the source's, in their order. A cluster must have had it under that id.
+     * Checks that the archive's first state, and that after each transaction, is one of the source's, in their order. A cluster must have had it
+     * under that id.
      *
      * @param source a database file that was never compacted
      * @return the number of transactions
@@ -123,14 +126,25 @@ record Recorded(ServerProcess server, Path file) implements AutoCloseable {
     }
 
     private Set<String> rows(List<String> records) throws IOException {
-        Path prefix = Files.writeString(file.resolveSibling("prefix.db"), String.join("", records));
-        if (!records.getFirst().startsWith("OVSDB CLUSTER")) {
-            return rows(prefix);
+        List<String> standalone = records.getFirst().startsWith("OVSDB CLUSTER") ? standalone(records) : records;
+        return rows(Files.writeString(file.resolveSibling("prefix.db"), String.join("", standalone)));
+    }
+
+    /** Open vSwitch 3.1's cluster-to-standalone fails after a conversion. A conversion without data must only add columns. */
+    private static List<String> standalone(List<String> entries) {
+        List<JsonNode> records = new ArrayList<>(List.of(Json.NODES.nullNode()));
+        for (String entry : entries) {
+            JsonNode all = Json.parse(entry.substring(entry.indexOf('\n')));
+            JsonNode data = all.has("prev_data") ? all.get("prev_data") : all.path("data");
+            if (data.path(0).isObject()) {
+                records.set(0, data.get(0));
+                records.subList(data.path(1).isObject() ? 1 : records.size(), records.size()).clear();
+            }
+            if (data.path(1).isObject()) {
+                records.add(data.get(1));
+            }
         }
-        Path standalone = file.resolveSibling("standalone.db");
-        Files.deleteIfExists(standalone);
-        Program.of(ServerKind.PEER.tool(), "cluster-to-standalone", standalone.toString(), prefix.toString()).output();
-        return rows(standalone);
+        return records.stream().map(record -> DatabaseFile.record(record.toString().replace("'", "\\u0027"))).toList();
     }
 
     private static Set<String> rows(Path database) throws IOException {

@@ -42,3 +42,33 @@ if understudy migrate more --from=/script; then exit 1; fi
 [ ! -e /var/lib/understudy/more.db ]
 if understudy migrate more --control=/run/theirs/none.ctl; then exit 1; fi
 [ ! -e /etc/understudy/more.conf ]
+
+# A recorder takes its server's place, and can still undo what it recorded.
+delete() { ovsdb-client --timeout=20 transact "$1" '["Theatre", {"op": "delete", "table": "Actor", "where": [["name", "==", "first"]]}]'; }
+# usage: record NAME; leaves the id of a recorded deletion in the file NAME.id
+record() {
+    echo --follow=tcp:127.0.0.1:6641 > "/etc/understudy/$1.conf"
+    systemctl start "understudy@$1"
+    until understudy status --check -t "$1"; do sleep 0.2; done
+    delete tcp:127.0.0.1:6641
+    until understudy log -t "$1" | awk '/client unknown/ { print $3 }' | grep . > "/run/theirs/$1.id"; do sleep 0.2; done
+}
+serve /var/lib/theirs/back.db
+record heir
+understudy migrate heir --control=/run/theirs/db.ctl
+ovs-appctl -t /run/theirs/db.ctl exit
+understudy undo -t heir "$(cat /run/theirs/heir.id)" --yes
+[ "$(names tcp:127.0.0.1:6641)" = 'first second ' ]
+systemctl stop understudy@heir
+
+# A new cluster continues the archive of the old one's recorder.
+ovsdb-tool create-cluster /var/lib/theirs/cluster.db "$schema" tcp:127.0.0.1:6643
+serve /var/lib/theirs/cluster.db
+insert tcp:127.0.0.1:6641 first
+record history
+understudy setup member --cluster --schema="$schema" --listen=none --address=127.0.0.1:6653
+systemctl start understudy@member
+ovsdb-client wait unix:/run/understudy/member.sock Theatre connected
+understudy migrate member --control=/run/theirs/db.ctl --history=/var/lib/understudy/history.db.archive
+understudy undo -t member "$(cat /run/theirs/history.id)" --yes
+[ "$(names tcp:127.0.0.1:6641)" = 'first ' ]

@@ -120,7 +120,7 @@ final class Recorder implements Copies, Copies.Source, AutoCloseable {
 
     /** The file that holds the cluster's id and index. */
     Path markFile() {
-        return file.path();
+        return file.path().toAbsolutePath();
     }
 
     @Override
@@ -139,7 +139,7 @@ final class Recorder implements Copies, Copies.Source, AutoCloseable {
     }
 
     @Override
-    public Source source() {
+    public Source recordedSource() {
         return this;
     }
 

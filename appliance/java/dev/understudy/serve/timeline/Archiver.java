@@ -168,7 +168,7 @@ public final class Archiver implements AutoCloseable {
 
     /** The same, but first catches up with the leader, because a server notices only after seconds that it is cut off. A backup cannot do that. */
     public String catchUpAndFlush(BooleanSupplier isAbandoned) {
-        boolean isBackup = copies.source() == null && sources.getLast().database().model().service() instanceof ClientService.Backup;
+        boolean isBackup = copies.recordedSource() == null && sources.getLast().database().model().service() instanceof ClientService.Backup;
         try {
             if (!isBackup && isCurrent.getAsBoolean()) {
                 leader(isAbandoned).catchUp(0);

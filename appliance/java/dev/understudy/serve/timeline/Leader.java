@@ -64,7 +64,7 @@ final class Leader {
 
     /** Null unless this server is a recorder. */
     Copies.Source source() {
-        return copies.source();
+        return copies.recordedSource();
     }
 
     private void requireEntitled() {

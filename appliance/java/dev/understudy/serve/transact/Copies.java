@@ -20,7 +20,7 @@ public interface Copies {
     }
 
     /** Null unless this copy is a recorder's. */
-    default Source source() {
+    default Source recordedSource() {
         return null;
     }
 

@@ -11,6 +11,8 @@ import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Ports;
+import dev.understudy.support.pair.Servers;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -117,6 +119,23 @@ class RecorderTest {
         source.stop();
         recorder.awaitStatus("NOT_RECORDING");
         assertTrue(recorder.ask("status").contains(": degraded"));
+    }
+
+    @Test
+    void itKeepsTheIdsOfOurOwnServerAcrossAConversion() throws IOException {
+        source = ServerProcess.plan(ServerKind.OURS, directory).name("source").database(DatabaseFile.create(ServerKind.PEER, directory, "source", SCHEMA))
+                .option("--archive").start();
+        write(add("web", ""));
+        recorder = Recorded.start(directory.resolve("recorded.db"), source.remote());
+        recorder.awaitStatus(": ok");
+        String id = record(on("web", "'delete'"));
+        assertTrue(Servers.control(source, "understudy/show", id).contains("deleted Logical_Switch web"));
+
+        Path next = Files.writeString(directory.resolve("next.ovsschema"), SCHEMA.replace("1.0.0", "2.0.0").replace("match", "rule"));
+        Program.of(ServerKind.PEER.client(), "convert", source.remote(), next.toString()).output();
+        Waiting.until(Recorded.LIMIT, () -> recorder.ask("log").contains("converted to schema version 2.0.0"), recorder.server()::tail);
+        assertTrue(recorder.ask("undo", id, "--yes").contains("is committed as"));
+        assertEquals(List.of("web"), names());
     }
 
     /** The tap hides a write from the recorder, as if it had come just after the last rehearsal. */

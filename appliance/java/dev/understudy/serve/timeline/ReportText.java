@@ -54,7 +54,8 @@ public record ReportText(Report report) {
     }
 
     public static String client(Provenance provenance) {
-        return provenance.client().isEmpty() ? "(client not recorded)" : provenance.client();
+        return provenance.client().isEmpty() ? "(client not recorded)"
+                : provenance.client().equals(Provenance.UNREPORTED) ? "(client unknown: Open vSwitch does not report it)" : provenance.client();
     }
 
     static String brief(String comment) {

@@ -42,6 +42,11 @@ final class ArchiveOptions {
         directory = value;
     }
 
+    /** Turns the archive on, in its default directory unless an option names another. */
+    void require() {
+        isOn = true;
+    }
+
     private void setAge(String value) {
         limits = new ArchiveLimits(spanMs("--archive-max-age", value), limits.sizeBytes());
         hasLimits = true;

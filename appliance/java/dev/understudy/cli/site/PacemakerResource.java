@@ -123,10 +123,10 @@ record PacemakerResource(Surroundings surroundings, String name, String node) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
     }
 
-    /** Admits the resource to this node, and forgets its earlier failures there. */
+    /** Admits the resource to this node. Pacemaker must probe again, since it may have looked for the agent before the package was installed. */
     void start() {
+        surroundings.host().run("crm_resource", "--refresh", "--resource", name, "--node", node);
         surroundings.host().run("crm_attribute", "--node", node, "--name", ADMISSION + name, "--update", "yes");
-        surroundings.host().run("crm_resource", "--cleanup", "--resource", name, "--node", node);
         awaitRunning();
     }
 

@@ -111,7 +111,7 @@ class ApplyTest {
     void startsEverythingOnceAndPrintsTheAddresses() throws IOException {
         assertTrue(apply(WITNESS, "--dry-run").contains("    + --remote=pssl:6642\n"));
         assertEquals(Map.of(), files());
-        String output = apply(WITNESS, "--detailed-exitcode");
+        String output = apply(WITNESS + BACKUP, "--detailed-exitcode");
         assertEquals(2, status);
         assertTrue(output.contains("ovn-sb is waiting for nb2, w1") && output.contains("hypervisors:     ssl:nb1:6642,ssl:nb2:6642"), output);
         assertEquals(List.of("restart ovn-sb", "enable ovn-sb", "enable understudy-backup@ovn-sb.timer"), host.commands);
@@ -120,7 +120,7 @@ class ApplyTest {
         assertEquals("""
                 {"changed":false,"dry_run":false,"changes":[],"servers":{"ovn-sb":{"health":"ok","faults":[],"waiting_for":["nb2","w1"]}},\
                 "connections":{"ovn-sb":"ssl:nb1:6642,ssl:nb2:6642","hypervisors":"ssl:nb1:6642,ssl:nb2:6642"}}
-                """, apply(WITNESS, "--detailed-exitcode", "--json"));
+                """, apply(WITNESS + BACKUP, "--detailed-exitcode", "--json"));
         assertEquals(0, status);
         assertEquals(List.of(), host.commands);
         assertEquals(before, files());
@@ -236,7 +236,7 @@ class ApplyTest {
 
     @Test
     void leavingKeepsTheData() throws IOException {
-        apply(WITNESS);
+        apply(WITNESS + BACKUP);
         int contents = files().get(database);
         run(List.of("--leave"));
         assertEquals(List.of("understudy/drain", "stop ovn-sb", "disable understudy-backup@ovn-sb.timer", "disable ovn-sb"), host.commands);

@@ -66,16 +66,19 @@ class OvnSiteIT {
         List<String> others = servers.stream().filter(server -> !server.equals(lost)).toList();
         site.hosts.destroy(lost);
         site.bindPort();
-        String file = site.run("control", "cat /etc/ovn/site.yaml").replace("[control]", "[control, standby]");
+        String file = site.run("control", "cat /etc/ovn/site.yaml").replace("[control]", "[control, standby]") + "\nbackup: /mnt";
         site.edit(file, members.stream().filter(member -> !member.equals(lost)).toArray(String[]::new));
         site.assertRefused(others.getFirst(), OvnSite.APPLY, "must wait until " + lost + " runs");
 
         site.install(lost);
+        for (String server : servers) {
+            site.run(server, "mount -t tmpfs -o uid=understudy,mode=755 backups /mnt");
+        }
         site.apply(lost);
         site.apply(others.toArray(String[]::new));
         site.run(members.getLast(), OvnSite.APPLY);
         site.awaitHealth(members);
-        site.run(lost, "systemctl start understudy-backup@ovn-sb && understudy verify --archive=/var/backups/understudy/ovn-sb");
+        site.run(lost, "systemctl start understudy-backup@ovn-sb && understudy verify --archive=/mnt/" + lost + "/OVN_Southbound");
         assertTrue(site.await("control", "curl -sS --cacert cacert.pem --key control-privkey.pem --cert control-cert.pem https://" + lost + ":9642/metrics")
                 .contains("understudy_health"));
 

@@ -88,6 +88,9 @@ class SiteChangesIT {
         site.apply("nb1", "nb3", "nb2");
         site.assertHypervisorHasItsRole("nb2");
         site.run("nb2", LEAVE);
+        change("servers: [nb2]\nfollow: [nb1, nb3]", "nb2");
+        site.await("nb2", "understudy log -t ovn-nb --limit=1 | grep NB_Global");
+        site.run("nb2", LEAVE);
 
         site.edit(WITNESS.replace("nb2", "nb2, nb3"), "nb1", "nb2", "nb3", "witness");
         site.apply("nb2", "witness", "nb3", "nb1");

@@ -84,7 +84,7 @@ final class RelayHost implements Copies, SourceLink.Keeper, LocalContents, AutoC
     }
 
     /** The remotes of the source that it follows. Any thread. */
-    String source() {
+    String sourceRemotes() {
         return source;
     }
 

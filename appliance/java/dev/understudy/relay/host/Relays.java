@@ -49,7 +49,7 @@ public final class Relays implements AutoCloseable {
     /** The remotes of the source that a relay follows; null when a database is none. Any thread. */
     public String source(String name) {
         RelayHost host = hosts.get(name);
-        return host == null ? null : host.source();
+        return host == null ? null : host.sourceRemotes();
     }
 
     /** As {@link RelayHost#refusal}; also null when a database is no relay. */

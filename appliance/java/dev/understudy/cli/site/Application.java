@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /** One run of {@code apply}: takes the steps, or only lists them, and finds out how the servers are doing. */
 final class Application {
     /** A started server can need further steps, such as removing a member. */
-    private static final int ROUNDS_MAX = 5;
+    private static final int ROUNDS_MAX = 8;
     private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
 
     /** @param waitingFor the members that do not answer */
@@ -36,12 +36,23 @@ final class Application {
         return changes;
     }
 
-    void apply(HostPlanner planner) {
+    /** Returns the servers by their databases; none in a dry run. */
+    Map<String, Server> apply(Site site, HostPlanner planner) {
+        Map<String, Server> servers = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             Plan plan = planner.plan();
             take(plan);
-            if (isDryRun || plan.steps().isEmpty()) {
-                return;
+            if (isDryRun) {
+                return Map.of();
+            } else if (changes.isEmpty()) {
+                return servers(site, planner);
+            } else if (!plan.steps().isEmpty()) {
+                servers = null;
+            } else if (servers == null) {
+                // What a server learns meanwhile can call for another step.
+                servers = servers(site, planner);
+            } else {
+                return servers;
             }
         }
         throw new FatalException("this host still differs from the site file; see the remaining steps with --dry-run, and the servers with: understudy status");
@@ -68,15 +79,19 @@ final class Application {
     }
 
     /** Waits a while for changed servers to catch up, so that the next host's drain finds them ready. */
-    Map<String, Server> servers(Site site, HostPlanner planner) {
+    private Map<String, Server> servers(Site site, HostPlanner planner) {
         Map<String, Server> servers = new LinkedHashMap<>();
         Host host = surroundings.host();
-        for (SiteDatabase database : isDryRun ? List.<SiteDatabase>of() : site.databasesOf(planner.name())) {
+        for (SiteDatabase database : site.databasesOf(planner.name())) {
             String target = planner.isUnderPacemaker() ? new PacemakerResource(surroundings, database.name(), planner.name()).control() : database.name();
             List<String> absent = site.part(planner.name()) == Part.RECORDER ? List.of() : site.members().stream()
                     .filter(other -> !other.equals(planner.name()) && !host.unreachable(site.place(other, site.peerPort(database))).isEmpty()).toList();
             if (absent.isEmpty() && !changes.isEmpty()) {
-                surroundings.await(SETTLE_LIMIT, () -> !ServerStatus.of(host, target).isStarting());
+                List<String> others = new SiteOptions(site, planner.name(), database).otherServers();
+                surroundings.await(SETTLE_LIMIT, () -> {
+                    ServerStatus now = ServerStatus.of(host, target);
+                    return !now.isStarting() || now.mayResume(planner.name(), others);
+                });
             }
             ServerStatus status = ServerStatus.of(host, target);
             servers.put(database.name(), new Server(status.health(), status.faults(), absent));

@@ -78,9 +78,7 @@ public final class ApplyMain {
         if (leaves) {
             application.leave();
         } else {
-            HostPlanner planner = new HostPlanner(surroundings, file, hostName != null ? hostName : ThisHost.name());
-            application.apply(planner);
-            servers = application.servers(file.site(), planner);
+            servers = application.apply(file.site(), new HostPlanner(surroundings, file, hostName != null ? hostName : ThisHost.name()));
         }
         boolean isChanged = !application.changes().isEmpty();
         Map<String, String> connections = leaves ? Map.of() : connections(file.site());

@@ -119,6 +119,7 @@ final class InstancePlanner {
         planService(restarts && !converts, restarts || !isRunning);
         if (isRunning && !restarts) {
             planFounding();
+            planResumption();
         }
     }
 
@@ -212,6 +213,16 @@ final class InstancePlanner {
                 start();
             }
         });
+    }
+
+    private void planResumption() {
+        if (part == Part.SERVER && site.failover() == Failover.WITNESS && ServerStatus.of(host, name).mayResume(options.host(), options.otherServers())) {
+            plan.add(name, "resume as the active server, which the new voters have no record of", () -> {
+                host.control(name, "understudy/promote", "--force");
+                // The probes run now, so that the finding ends.
+                host.attempt(name, "understudy/check");
+            });
+        }
     }
 
     private void found() {

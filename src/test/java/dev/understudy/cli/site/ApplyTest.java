@@ -193,6 +193,24 @@ class ApplyTest {
     }
 
     @Test
+    void newVotersLearnTheActiveServerOnlyFromOneThatHasEverything() throws IOException {
+        apply(WITNESS);
+        host.isUnrecorded = true;
+        for (int position : List.of(0, 8)) {
+            host.partnerPosition = position;
+            apply(WITNESS);
+            assertEquals(List.of(), host.commands);
+        }
+        host.partnerPosition = 6;
+        host.active = "nb2";
+        apply(WITNESS);
+        assertEquals(List.of(), host.commands);
+        host.active = "nb1";
+        apply(WITNESS);
+        assertEquals(List.of("understudy/promote --force", "understudy/check"), host.commands);
+    }
+
+    @Test
     void aMemberIsRemovedOnlyOnceItHasStopped() throws IOException {
         apply(CLUSTER);
         host.clusterMembers.addAll(List.of("ssl:nb1:6644", "ssl:nb2:6644", "ssl:nb3:6644"));

@@ -19,6 +19,12 @@ import java.util.Set;
 
 /** The host nb1, with a systemd and servers that only keep track of what they are told. */
 final class FakeHost implements Host {
+    private static final String STATUS = """
+            {"databases": [{"health": "ok", "active": "%s", "position": 7, "in_sync": ["nb1", "nb2"],
+                "servers": [{"server": "nb2", "connected": true, "held": %d}], "findings": [%s]}]}""";
+    private static final String UNRECORDED = """
+            {"code": "REGISTER_PROBE", "commands": [["understudy", "promote", "--force"]]}""";
+
     /** The other hosts that answer, and under "unix" the local server. */
     final Map<String, Contents> others = new HashMap<>();
     /** The commands that change something. */
@@ -26,6 +32,8 @@ final class FakeHost implements Host {
     final Set<String> running = new HashSet<>();
     final List<String> clusterMembers = new ArrayList<>();
     String active = "nb1";
+    int partnerPosition = 7;
+    boolean isUnrecorded;
     boolean refusesDrain;
     Runnable afterStop = () -> { };
 
@@ -58,12 +66,13 @@ final class FakeHost implements Host {
     @Override
     public List<String> control(String target, String command, String... arguments) {
         if (command.equals("understudy/status")) {
-            return List.of("{\"databases\":[{\"health\":\"ok\",\"active\":\"" + active + "\",\"servers\":[{\"server\":\"nb2\"}]}]}");
+            return List.of(STATUS.formatted(active, partnerPosition, isUnrecorded ? UNRECORDED : ""));
         } else if (command.equals("cluster/status")) {
             return clusterMembers.stream().map(address -> "    12ab (12ab at " + address + ") (self)").toList();
         } else if (command.equals("understudy/drain") && refusesDrain) {
             throw new FatalException("cannot drain");
         }
+        isUnrecorded &= !command.equals("understudy/promote");
         clusterMembers.removeAll(List.of(arguments));
         commands.add((command + " " + String.join(" ", arguments)).strip());
         return List.of();

@@ -2,7 +2,9 @@ package dev.understudy.cli.site;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.site.Host.Contents;
 import dev.understudy.cli.site.Plan.Change;
+import dev.understudy.cli.site.Site.Failover;
 import dev.understudy.cli.site.Site.Part;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,18 +86,25 @@ final class Application {
         Host host = surroundings.host();
         for (SiteDatabase database : site.databasesOf(planner.name())) {
             String target = planner.isUnderPacemaker() ? new PacemakerResource(surroundings, database.name(), planner.name()).control() : database.name();
-            List<String> absent = site.part(planner.name()) == Part.RECORDER ? List.of() : site.members().stream()
-                    .filter(other -> !other.equals(planner.name()) && !host.unreachable(site.place(other, site.peerPort(database))).isEmpty()).toList();
+            SiteOptions options = new SiteOptions(site, planner.name(), database);
+            List<String> absent = site.part(planner.name()) == Part.RECORDER ? List.of()
+                    : site.members().stream().filter(other -> !other.equals(planner.name()) && !isPresent(options, other)).toList();
             if (absent.isEmpty() && !changes.isEmpty()) {
-                List<String> others = new SiteOptions(site, planner.name(), database).otherServers();
                 surroundings.await(SETTLE_LIMIT, () -> {
                     ServerStatus now = ServerStatus.of(host, target);
-                    return !now.isStarting() || now.mayResume(planner.name(), others);
+                    return !now.isStarting() || now.mayResume(planner.name(), options.otherServers());
                 });
             }
             ServerStatus status = ServerStatus.of(host, target);
             servers.put(database.name(), new Server(status.health(), status.faults(), absent));
         }
         return servers;
+    }
+
+    /** A member that has yet to find its cluster may answer only its clients. */
+    private boolean isPresent(SiteOptions options, String other) {
+        Site site = options.site();
+        return surroundings.host().unreachable(site.place(other, site.peerPort(options.database()))).isEmpty() || site.failover() == Failover.CLUSTER
+                && surroundings.host().contents(site.remote(other, options.database().port()), options.schemaName(), options.tlsFiles()) == Contents.UNJOINED;
     }
 }

@@ -73,8 +73,12 @@ final class OvnSite implements AutoCloseable {
         }
     }
 
-    /** Follows the page with another first line of the site file. Without a witness, the third host is nb3. */
-    void followThePage(String failover) throws IOException {
+    /**
+     * Follows the page with another first line of the site file. Without a witness, the third host is nb3.
+     *
+     * @param laterServers hosts whose addresses the clients get in advance
+     */
+    void followThePage(String failover, String... laterServers) throws IOException {
         hasPacemaker = failover.equals("pacemaker");
         boolean hasThree = hasPacemaker || failover.equals("cluster");
         for (String host : List.of("nb1", "nb2", hasThree ? "nb3" : "witness")) {
@@ -89,6 +93,9 @@ final class OvnSite implements AutoCloseable {
                     : command.text().replace("failover: witness", "failover: " + failover).replace("witness: witness\n", "");
             if (hasThree) {
                 text = text.replace("witness", "nb3").replace("[nb1, nb2]", "[nb1, nb2, nb3]").replaceAll("ssl:nb2:(\\d+)", "$0,ssl:nb3:$1");
+            }
+            for (String server : laterServers) {
+                text = text.replaceAll("ssl:nb2:(\\d+)", "$0,ssl:" + server + ":$1");
             }
             if (!(failover.equals("manual") && command.host().equals("witness") && text.equals(APPLY))) {
                 commands.add(new Command(command.place(), hasThree ? command.host().replace("witness", "nb3") : command.host(), text, command.shown()));

@@ -39,7 +39,7 @@ class SiteChangesIT {
 
     @Test
     void growsFromAManualPairToAClusterAndBack() throws IOException {
-        site.followThePage("manual");
+        site.followThePage("manual", "witness");
         List<String> daemons = site.daemons();
         site.startWriters();
         assertServes(PAIR, PAIR);
@@ -71,7 +71,7 @@ class SiteChangesIT {
 
     @Test
     void replacesAddsAndRemovesHosts() throws IOException {
-        site.followThePage("witness");
+        site.followThePage("witness", "nb3");
         site.startWriters();
         assertServes(PAIR, ALL);
 
@@ -105,7 +105,7 @@ class SiteChangesIT {
 
     @Test
     void foundsOneClusterFromAllHostsAtOnceAndReplacesAMember() throws IOException {
-        site.followThePage("cluster");
+        site.followThePage("cluster", "witness");
         List<String> first = List.of("nb1", "nb2", "nb3");
         for (String host : first) {
             site.run(host, WIPE);

@@ -35,7 +35,8 @@ final class HostPlanner {
         this.file = file;
         this.site = file.site();
         List<String> exact = site.hosts().stream().filter(hostName::equalsIgnoreCase).toList();
-        List<String> matches = !exact.isEmpty() ? exact : site.hosts().stream().filter(host -> isShortFor(host, hostName) || isShortFor(hostName, host)).toList();
+        List<String> matches = !exact.isEmpty() ? exact
+                : site.hosts().stream().filter(host -> isShortFor(host, hostName) || isShortFor(hostName, host)).toList();
         if (matches.size() != 1) {
             String similar = site.hosts().stream().filter(host -> surroundings.host().resolve(site.address(host)).isEmpty())
                     .filter(host -> !SpellingSuggestion.hint(host, Stream.of(hostName)).isEmpty()).findFirst().orElse(site.servers().getFirst());
@@ -66,7 +67,8 @@ final class HostPlanner {
             if (host.resolve(site.address(other)).isEmpty()) {
                 throw file.error(place, "cannot resolve the host name " + site.address(other) + "; correct it, or give its IP address in addresses");
             } else if (site.hosts().contains(other) && host.isOwn(site.address(other)) != other.equals(name)) {
-                throw file.error(place, site.address(other) + (other.equals(name) ? " is not an address of this host" : " is an address of this host, " + name));
+                throw file.error(place,
+                        site.address(other) + (other.equals(name) ? " is not an address of this host" : " is an address of this host, " + name));
             }
         }
         if (isUnderPacemaker()) {

@@ -54,7 +54,8 @@ record Surroundings(Host host, DefaultDirectories directories, ServiceAccount ac
         for (String other : hosts) {
             String reason = other.equals(options.host()) ? "" : host.unreachable(options.site().servicePlace(other, options.database()));
             if (!reason.isEmpty()) {
-                plan.refuse(options.database().name(), "this change must wait until " + other + " runs (" + reason + "); start it or apply the file there first");
+                plan.refuse(options.database().name(),
+                        "this change must wait until " + other + " runs (" + reason + "); start it or apply the file there first");
             }
         }
     }

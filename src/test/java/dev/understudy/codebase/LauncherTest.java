@@ -113,8 +113,8 @@ class LauncherTest {
 
     @Test
     void theManualOfUnderstudyHasTheCommandsOfItsLauncher() {
-        ManualCheck.commands("understudy", Section.Kind.COMMANDS, List.of("server", "tool", "client", "appctl", "witness", "setup", "remove", "migrate", "apply",
-                "forget", "status", "history", "promote", "demote", "switchover", "rejoin", "top", "clients", "mirror", "replay", "help",
+        ManualCheck.commands("understudy", Section.Kind.COMMANDS, List.of("server", "tool", "client", "appctl", "witness", "setup", "remove", "migrate",
+                "apply", "forget", "status", "history", "promote", "demote", "switchover", "rejoin", "top", "clients", "mirror", "replay", "help",
                 "log", "show", "diff", "undo", "restore", "backup", "verify", "check", "reset-votes", "drain", "rebalance"));
     }
 

@@ -25,8 +25,10 @@ class UnderstudyManualTest {
 
     @Test
     void everyOptionIsInTheManual() {
-        Stream<Option> ofMigrate = Stream.of("from", "control", "back-to").map(name -> Option.required(name, _ -> { }));
-        ManualCheck.options(UnderstudyProgram.MANUAL, Stream.concat(program.options().stream(), ofMigrate).toList());
+        // migrate and apply parse their own options.
+        Stream<Option> ofOthers = Stream.concat(Stream.of("from", "control", "back-to", "host").map(name -> Option.required(name, _ -> { })),
+                Stream.of("detailed-exitcode", "leave").map(name -> Option.flag(name, () -> { })));
+        ManualCheck.options(UnderstudyProgram.MANUAL, Stream.concat(program.options().stream(), ofOthers).toList());
     }
 
     @Test

@@ -200,7 +200,8 @@ final class OvnSite implements AutoCloseable {
     void assertHypervisorConfined(List<String> servers) {
         for (String server : servers) {
             assertHypervisorHasItsRole(server);
-            assertNeverSucceeds("ovsdb-client" + HYPERVISOR_KEYS + "list-dbs ssl:" + server + ":6641", "admits only the certificates in --ssl-admin-certificates");
+            assertNeverSucceeds("ovsdb-client" + HYPERVISOR_KEYS + "list-dbs ssl:" + server + ":6641",
+                    "admits only the certificates in --ssl-admin-certificates");
         }
     }
 

@@ -241,8 +241,8 @@ final class InstancePlanner {
         formerPartners().stream().filter(former -> !surroundings.isAmong(site, site.members(), former.host()))
                 .forEach(former -> surroundings.requireGone(plan, name, former));
         if (!isCluster) {
-            if (!(Instance.membership(file) instanceof ClusterHeader header && header.origin() instanceof ClusterHeader.Member member)
-                    || member.servers().size() > 1) {
+            ClusterHeader header = Instance.membership(file);
+            if (header == null || !(header.origin() instanceof ClusterHeader.Member member) || member.servers().size() > 1) {
                 plan.refuse(name, "only the last member of a cluster can convert its database" + procedure);
             }
         } else if (!areOthersWaiting()) {

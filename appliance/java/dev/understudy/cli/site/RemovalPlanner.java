@@ -11,6 +11,7 @@ import dev.understudy.cluster.file.MemberSummary;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Plans the end of servers that {@code apply} has set up. Their data stays on the disk. */
 record RemovalPlanner(Surroundings surroundings, Plan plan) {
@@ -63,7 +64,7 @@ record RemovalPlanner(Surroundings surroundings, Plan plan) {
                 // In a cluster of two the drain is refused, but leaving is safe.
                 surroundings.host().attempt(name, "understudy/drain");
                 surroundings.host().control(name, "cluster/leave", database);
-                if (!surroundings.await(LEAVE_LIMIT, () -> Instance.summary(file) instanceof MemberSummary now && now.hasLeft())) {
+                if (!surroundings.await(LEAVE_LIMIT, () -> Optional.ofNullable(Instance.summary(file)).filter(MemberSummary::hasLeft).isPresent())) {
                     throw new FatalException(name + ": has not left its cluster yet, but keeps trying; check that the other members run, then retry");
                 }
             });

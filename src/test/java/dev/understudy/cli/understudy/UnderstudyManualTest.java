@@ -26,7 +26,7 @@ class UnderstudyManualTest {
     @Test
     void everyOptionIsInTheManual() {
         // migrate and apply parse their own options.
-        Stream<Option> ofOthers = Stream.concat(Stream.of("from", "control", "back-to", "host").map(name -> Option.required(name, _ -> { })),
+        Stream<Option> ofOthers = Stream.concat(Stream.of("from", "control", "back-to", "history", "host").map(name -> Option.required(name, _ -> { })),
                 Stream.of("detailed-exitcode", "leave").map(name -> Option.flag(name, () -> { })));
         ManualCheck.options(UnderstudyProgram.MANUAL, Stream.concat(program.options().stream(), ofOthers).toList());
     }

@@ -119,6 +119,7 @@ final class InstancePlanner {
         planService(restarts && !converts, restarts || !isRunning);
         if (isRunning && !restarts) {
             planFounding();
+            planResumption();
         }
     }
 
@@ -214,6 +215,16 @@ final class InstancePlanner {
         });
     }
 
+    private void planResumption() {
+        if (part == Part.SERVER && site.failover() == Failover.WITNESS && ServerStatus.of(host, name).mayResume(options.host(), options.otherServers())) {
+            plan.add(name, "resume as the active server, which the new voters have no record of", () -> {
+                host.control(name, "understudy/promote", "--force");
+                // The probes run now, so that the finding ends.
+                host.attempt(name, "understudy/check");
+            });
+        }
+    }
+
     private void found() {
         MemberSummary member = Instance.summary(file);
         if (isManualPair) {
@@ -230,8 +241,8 @@ final class InstancePlanner {
         formerPartners().stream().filter(former -> !surroundings.isAmong(site, site.members(), former.host()))
                 .forEach(former -> surroundings.requireGone(plan, name, former));
         if (!isCluster) {
-            if (!(Instance.membership(file) instanceof ClusterHeader header && header.origin() instanceof ClusterHeader.Member member)
-                    || member.servers().size() > 1) {
+            ClusterHeader header = Instance.membership(file);
+            if (header == null || !(header.origin() instanceof ClusterHeader.Member member) || member.servers().size() > 1) {
                 plan.refuse(name, "only the last member of a cluster can convert its database" + procedure);
             }
         } else if (!areOthersWaiting()) {

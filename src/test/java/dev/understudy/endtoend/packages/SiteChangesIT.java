@@ -39,7 +39,7 @@ class SiteChangesIT {
 
     @Test
     void growsFromAManualPairToAClusterAndBack() throws IOException {
-        site.followThePage("manual");
+        site.followThePage("manual", "witness");
         List<String> daemons = site.daemons();
         site.startWriters();
         assertServes(PAIR, PAIR);
@@ -71,7 +71,7 @@ class SiteChangesIT {
 
     @Test
     void replacesAddsAndRemovesHosts() throws IOException {
-        site.followThePage("witness");
+        site.followThePage("witness", "nb3");
         site.startWriters();
         assertServes(PAIR, ALL);
 
@@ -88,6 +88,9 @@ class SiteChangesIT {
         site.apply("nb1", "nb3", "nb2");
         site.assertHypervisorHasItsRole("nb2");
         site.run("nb2", LEAVE);
+        change("servers: [nb2]\nfollow: [nb1, nb3]", "nb2");
+        site.await("nb2", "understudy log -t ovn-nb --limit=1 | grep NB_Global");
+        site.run("nb2", LEAVE);
 
         site.edit(WITNESS.replace("nb2", "nb2, nb3"), "nb1", "nb2", "nb3", "witness");
         site.apply("nb2", "witness", "nb3", "nb1");
@@ -102,7 +105,7 @@ class SiteChangesIT {
 
     @Test
     void foundsOneClusterFromAllHostsAtOnceAndReplacesAMember() throws IOException {
-        site.followThePage("cluster");
+        site.followThePage("cluster", "witness");
         List<String> first = List.of("nb1", "nb2", "nb3");
         for (String host : first) {
             site.run(host, WIPE);

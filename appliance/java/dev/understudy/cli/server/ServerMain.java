@@ -1,13 +1,14 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.net.wire.IoLoops;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.server.assembly.Server;
 import java.util.List;
 
 /** The program {@code ovsdb-server} (ovsdb-server(1)). */
 public final class ServerMain {
-    /** How many threads do network I/O. */
-    private static final int IO_LOOPS = Integer.getInteger("understudy.ioLoops", 1);
+    /** How many threads do the network I/O of clients. */
+    private static final int IO_LOOPS = Integer.getInteger("understudy.ioLoops", IoLoops.countFor(Runtime.getRuntime().availableProcessors()));
 
     private ServerMain() {}
 

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -15,18 +14,26 @@ import java.util.function.BooleanSupplier;
  * connections that their clients have abandoned. Each batch also takes the oldest, which would otherwise keep the abandoned ones behind it open.
  */
 final class AcceptQueue extends ChannelInboundHandlerAdapter {
+    /** For each loop. */
     static final int BATCH_LIMIT_CONNECTIONS = 32;
 
     private static final int TCP_ESTABLISHED = 1;
 
+    private final LoopGroup loops;
     private final boolean isTls;
     private final BooleanSupplier mayStart;
     private final Runnable onDiscard;
     private final ArrayDeque<Channel> waiting = new ArrayDeque<>();
-    private boolean isScheduled;
+    /** How many more connections may start before the loops must have had a pass. */
+    private int room;
 
-    /** @param mayStart called when a connection has its turn; false discards it */
-    AcceptQueue(boolean isTls, BooleanSupplier mayStart, Runnable onDiscard) {
+    /**
+     * @param loops where the connections start, in turn
+     * @param mayStart called when a connection has its turn; false discards it
+     */
+    AcceptQueue(LoopGroup loops, boolean isTls, BooleanSupplier mayStart, Runnable onDiscard) {
+        this.loops = loops;
+        this.room = batchLimit();
         this.isTls = isTls;
         this.mayStart = mayStart;
         this.onDiscard = onDiscard;
@@ -39,7 +46,7 @@ final class AcceptQueue extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (!isScheduled) {
+        if (room > 0) {
             passBatch(context);
         }
         context.fireChannelReadComplete();
@@ -49,19 +56,24 @@ final class AcceptQueue extends ChannelInboundHandlerAdapter {
         while (isAbandoned(waiting.peekFirst())) {
             discard(waiting.removeFirst());
         }
-        for (int i = 0; i < BATCH_LIMIT_CONNECTIONS && !waiting.isEmpty(); i++) {
-            Channel next = isTls && i > 0 ? waiting.removeLast() : waiting.removeFirst();
+        for (boolean isFirst = true; room > 0 && !waiting.isEmpty(); isFirst = false, room--) {
+            Channel next = isTls && !isFirst ? waiting.removeLast() : waiting.removeFirst();
             if (isAbandoned(next) || !mayStart.getAsBoolean()) {
                 discard(next);
             } else {
                 context.fireChannelRead(next);
             }
         }
-        isScheduled = !waiting.isEmpty();
-        if (isScheduled) {
-            // A scheduled task runs after the tasks that wait now, and after a look at the sockets.
-            context.executor().schedule(() -> passBatch(context), 0, TimeUnit.NANOSECONDS);
+        if (room == 0) {
+            loops.afterPass(context.executor(), () -> {
+                room = batchLimit();
+                passBatch(context);
+            });
         }
+    }
+
+    private int batchLimit() {
+        return BATCH_LIMIT_CONNECTIONS * loops.count();
     }
 
     /** False outside a storm, where the failed handshake logs its reason. */

@@ -4,16 +4,9 @@ import dev.understudy.base.memory.Use;
 import dev.understudy.base.replay.Tape;
 import dev.understudy.net.socket.NettyProperties;
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoEventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
-import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -29,8 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IoLoops implements AutoCloseable {
     private static final int BACKGROUND_THREADS = 2;
     private static final int BACKGROUND_IDLE_SECONDS = 10;
-    /** How long a loop runs tasks before it looks at its sockets again. Netty's default is a second. */
-    private static final int TASKS_LIMIT_MS = 1;
+    /** Each loop matches and encodes every commit for its own clients, so more loops gain little. */
+    private static final int LIMIT_LOOPS = 8;
 
     static {
         NettyProperties.set();
@@ -38,9 +31,8 @@ public final class IoLoops implements AutoCloseable {
 
     private final WireLimits limits;
     private final Tape tape;
-    private final IoEventLoopGroup group;
-    private final IoLoop[] loops;
-    private final AtomicInteger next = new AtomicInteger();
+    private final LoopGroup clients;
+    private final List<IoLoop> loops;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong unixConnections = new AtomicLong();
     private ThreadPoolExecutor background;
@@ -66,24 +58,19 @@ public final class IoLoops implements AutoCloseable {
      * @param wanted how many, unless there is a recording to make or to replay: then it is one, so that things happen one after the other
      */
     public IoLoops(int wanted, WireLimits limits, Tape tape) {
-        int count = tape.isLive() ? wanted : 1;
         this.limits = limits;
         this.tape = tape;
-        this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("io", true), EpollIoHandler.newFactory()) {
-            @Override
-            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... arguments) {
-                return new SingleThreadIoEventLoop(this, executor, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_LIMIT_MS);
-            }
-        };
-        this.loops = new IoLoop[count];
-        Iterator<io.netty.util.concurrent.EventExecutor> executors = group.iterator();
-        for (int i = 0; i < count; i++) {
-            loops[i] = new IoLoop((EventLoop) executors.next());
-        }
+        this.clients = new LoopGroup(tape.isLive() ? wanted : 1, "io");
+        this.loops = clients.all();
         if (!tape.isLive()) {
-            SingleThreadEventExecutor only = (SingleThreadEventExecutor) loops[0].eventLoop();
+            SingleThreadEventExecutor only = (SingleThreadEventExecutor) clients.first().eventLoop();
             tape.attach(only, only::pendingTasks);
         }
+    }
+
+    /** How many loops serve clients on a machine. The other half of its cores is for handshakes, downloads, the writers and the collector. */
+    public static int countFor(int cores) {
+        return Math.clamp(cores / 2, 1, LIMIT_LOOPS);
     }
 
     public WireLimits limits() {
@@ -97,17 +84,17 @@ public final class IoLoops implements AutoCloseable {
 
     /** One of the loops, as something that runs tasks. */
     public Executor executor() {
-        return loops[0].eventLoop();
+        return clients.first().eventLoop();
     }
 
     /** A new executor on that loop, with the guarantees of {@link OrderedTasks}. */
     public Executor newOrderedExecutor() {
-        return new OrderedTasks(loops[0]);
+        return new OrderedTasks(clients.first());
     }
 
     /** The loop for a new connection, in turn. */
     IoLoop nextLoop() {
-        return loops[Math.floorMod(next.getAndIncrement(), loops.length)];
+        return clients.next();
     }
 
     IoLoop loopOf(EventLoop eventLoop) {
@@ -129,8 +116,8 @@ public final class IoLoops implements AutoCloseable {
         return false;
     }
 
-    IoEventLoopGroup group() {
-        return group;
+    LoopGroup clients() {
+        return clients;
     }
 
     /** How many accepted connections are open. */
@@ -208,6 +195,6 @@ public final class IoLoops implements AutoCloseable {
         if (threads != null) {
             threads.shutdownNow();
         }
-        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        clients.netty().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }
 }

@@ -53,6 +53,7 @@ public final class Listener implements AutoCloseable {
     private static final RateLimit REFUSED_LIMIT = new RateLimit(5, 5);
 
     private final IoLoops loops;
+    private final LoopGroup group;
     private final Remote remote;
     private final Tls tls;
     private final ConnectionAcceptor acceptor;
@@ -77,6 +78,7 @@ public final class Listener implements AutoCloseable {
             throw new IllegalArgumentException(remote.text() + " is not a listening remote; use ptcp:, pssl: or punix:");
         }
         this.loops = loops;
+        this.group = loops.clients();
         this.remote = remote;
         this.options = options;
         this.tls = tls;
@@ -241,7 +243,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private ServerBootstrap bootstrap() {
-        return new ServerBootstrap().group(loops.group()).handler(new Accepting()).childHandler(new Opening())
+        return new ServerBootstrap().group(group.netty()).handler(new Accepting()).childHandler(new Opening())
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches());
     }
 
@@ -341,7 +343,7 @@ public final class Listener implements AutoCloseable {
     private final class Accepting extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            channel.pipeline().addLast(new Admission(), new AcceptQueue(remote.transport() == Transport.TLS, this::hasMemory, loops::release));
+            channel.pipeline().addLast(new Admission(), new AcceptQueue(group, remote.transport() == Transport.TLS, this::hasMemory, loops::release));
         }
 
         /** A connection takes its memory only when it starts, so the check at its admission is not enough. */

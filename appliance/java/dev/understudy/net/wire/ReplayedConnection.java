@@ -25,7 +25,7 @@ final class ReplayedConnection implements Replay.Stream {
     static ReplayedConnection open(IoLoops loops, String commonName, Function<ReplayChannel, Connection> maker) {
         ReplayedConnection replayed = new ReplayedConnection(loops.tape());
         loops.tape().run(() -> {
-            loops.group().register(replayed.channel);
+            loops.clients().netty().register(replayed.channel);
             Connection connection = maker.apply(replayed.channel);
             connection.setPeerCommonName(commonName);
             connection.open();

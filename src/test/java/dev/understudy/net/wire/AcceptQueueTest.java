@@ -88,7 +88,7 @@ class AcceptQueueTest {
     }
 
     private void accept(boolean isTls, BooleanSupplier mayStart) {
-        listener.pipeline().addLast(new AcceptQueue(isTls, mayStart, discarded::incrementAndGet), new ChannelInboundHandlerAdapter() {
+        listener.pipeline().addLast(new AcceptQueue(loops.clients(), isTls, mayStart, discarded::incrementAndGet), new ChannelInboundHandlerAdapter() {
             @Override
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 Channel channel = (Channel) accepted;

@@ -9,6 +9,7 @@ import dev.understudy.base.vlog.RateLimit;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.tls.ServerProof;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import java.nio.ByteBuffer;
@@ -34,6 +35,11 @@ public final class Connection {
 
         void ended(Connection connection, CloseReason reason);
 
+        /** Starts a {@link Handover} to the loop of replication, if it can; returns whether it did. */
+        default boolean move(Connection connection, ByteBuf unread) {
+            return false;
+        }
+
         /** Notes in a recording that there is this connection; returns where to record what comes in. */
         Recording.Stream record(Recording recording, Connection connection);
     }
@@ -46,6 +52,7 @@ public final class Connection {
 
     private final Account account;
     private final IoLoop loop;
+    private final boolean isOnReplicationLoop;
     private final Tape tape;
     private final Channel channel;
     private final String name;
@@ -66,6 +73,8 @@ public final class Connection {
     private boolean batchDelivered;
     /** The result of the {@link #ping} that is under way, or null. */
     private CompletableFuture<Boolean> pong;
+    /** The connection that takes over the socket; null unless there is a {@link Handover}. */
+    private CompletableFuture<Connection> successor;
     private volatile boolean closed;
     private volatile String peerCommonName;
     private volatile int peerIssuer;
@@ -76,6 +85,7 @@ public final class Connection {
     Connection(IoLoops loops, Channel channel, String name, Reconnect reconnect, Owner owner) {
         this.tape = loops.tape();
         this.loop = loops.loopOf(channel.eventLoop());
+        this.isOnReplicationLoop = loop == loops.replication().first();
         this.channel = channel;
         this.name = name;
         this.reconnect = reconnect;
@@ -387,7 +397,30 @@ public final class Connection {
         outbox.closeWhenSent(why);
     }
 
+    /** Returns whether the socket is being handed over, together with its first bytes. On the loop. */
+    boolean moveIfFromServer(ByteBuf first) {
+        return !isOnReplicationLoop && !closed && queuedBytes() == 0 && handler.isFromServer(first.nioBuffer()) && owner.move(this, first);
+    }
+
+    /** Ends without closing the socket. A later {@link #close}, such as for a revoked certificate, closes the successor. On the loop. */
+    void retire(CompletableFuture<Connection> next) {
+        successor = next;
+        release();
+        tellClosed(CloseReason.local("moved to the loop of replication"));
+    }
+
+    /** Takes over what the TLS handshake of a retired connection has established. */
+    void inherit(Connection predecessor) {
+        peerCommonName = predecessor.peerCommonName;
+        peerIssuer = predecessor.peerIssuer;
+        serverProof = predecessor.serverProof;
+        account.add(Use.CONNECTIONS, channel.pipeline().get(TlsHandler.class) == null ? 0 : TLS_BYTES);
+    }
+
     private void closeNow(CloseReason why) {
+        if (successor != null) {
+            successor.thenAccept(next -> next.close(why));
+        }
         if (closed) {
             return;
         }
@@ -395,13 +428,21 @@ public final class Connection {
             channel.close(); // A recording has a turn for the end that the other side made, which begins with this.
             return;
         }
+        release();
+        channel.close();
+        owner.ended(this, why);
+        tellClosed(why);
+    }
+
+    private void release() {
         closed = true;
         account.close();
         probes.stop();
         inbox.close();
         outbox.close();
-        channel.close();
-        owner.ended(this, why);
+    }
+
+    private void tellClosed(CloseReason why) {
         if (handler != null) {
             try {
                 handler.onClosed(this, why);

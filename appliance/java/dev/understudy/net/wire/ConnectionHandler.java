@@ -1,5 +1,7 @@
 package dev.understudy.net.wire;
 
+import java.nio.ByteBuffer;
+
 /**
  * Who answers on a connection. All methods are called on the connection's I/O loop, one at a time, and must not block. The first call
  * comes after the handler was given out by its {@link ConnectionAcceptor}; after {@link #onClosed} nothing comes.
@@ -10,6 +12,14 @@ public interface ConnectionHandler {
      * connection, and no other.
      */
     void onMessage(Connection connection, JsonRpcMessage message);
+
+    /**
+     * Whether the first bytes of an accepted connection show another server. This handler then gets {@link #onClosed}, and the acceptor gets the socket again,
+     * with those bytes unread, on the loop of replication.
+     */
+    default boolean isFromServer(ByteBuffer firstBytes) {
+        return false;
+    }
 
     /** An echo request came in, which {@code reply} answers: to be run on the loop when all that was asked before is answered. */
     default void onEcho(Connection connection, Runnable reply) {

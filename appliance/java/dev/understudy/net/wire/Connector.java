@@ -83,14 +83,14 @@ public final class Connector implements AutoCloseable {
     private boolean awaitsReplay;
     private String lastError;
 
-    private Connector(IoLoops loops, List<Remote> remotes, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
+    private Connector(IoLoops loops, IoLoop loop, List<Remote> remotes, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
         for (Remote each : remotes) {
             if (each.direction() != Direction.ACTIVE) {
                 throw new IllegalArgumentException(each.text() + " is a listening remote; to connect, use tcp:, ssl: or unix:");
             }
         }
         this.loops = loops;
-        this.loop = loops.nextLoop();
+        this.loop = loop;
         this.remotes = List.copyOf(remotes);
         this.remote = remotes.getFirst();
         this.options = options;
@@ -102,12 +102,16 @@ public final class Connector implements AutoCloseable {
 
     /** Begins to connect, and goes on until closed. */
     public static Connector open(IoLoops loops, Remote remote, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
-        return open(loops, List.of(remote), options, tls, acceptor);
+        return open(loops, loops.nextLoop(), List.of(remote), options, tls, acceptor);
     }
 
-    /** Begins to connect to the first of {@code remotes}, then to the next, and so on in turn, until closed. */
+    /** Begins to connect to the first of {@code remotes}, then to the next, and so on in turn, until closed. For sources: it uses the loop of replication. */
     public static Connector open(IoLoops loops, List<Remote> remotes, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
-        Connector connector = new Connector(loops, remotes, options, tls, acceptor);
+        return open(loops, loops.replication().first(), remotes, options, tls, acceptor);
+    }
+
+    private static Connector open(IoLoops loops, IoLoop loop, List<Remote> remotes, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
+        Connector connector = new Connector(loops, loop, remotes, options, tls, acceptor);
         if (remotes.stream().anyMatch(remote -> remote.transport() == Transport.TLS)) {
             // Loading TLS for the first time takes longer than an attempt may.
             loops.background().execute(() -> {

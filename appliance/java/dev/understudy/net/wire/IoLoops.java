@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The threads that do all network I/O of the process, with what its connections share: limits, counts, and a few background threads
@@ -32,6 +33,8 @@ public final class IoLoops implements AutoCloseable {
     private final WireLimits limits;
     private final Tape tape;
     private final LoopGroup clients;
+    /** The same as the clients' while there is a recording to make or to replay. */
+    private final LoopGroup replication;
     private final List<IoLoop> loops;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong unixConnections = new AtomicLong();
@@ -46,7 +49,7 @@ public final class IoLoops implements AutoCloseable {
     /**
      * Starts loops.
      *
-     * @param count how many; each is a daemon thread named {@code io-N}
+     * @param count how many for clients; each is a daemon thread named {@code io-N}
      */
     public IoLoops(int count, WireLimits limits) {
         this(count, limits, Tape.NONE);
@@ -55,13 +58,14 @@ public final class IoLoops implements AutoCloseable {
     /**
      * Starts loops.
      *
-     * @param wanted how many, unless there is a recording to make or to replay: then it is one, so that things happen one after the other
+     * @param wanted how many for clients, unless there is a recording to make or to replay: then it is one, so that things happen one after the other
      */
     public IoLoops(int wanted, WireLimits limits, Tape tape) {
         this.limits = limits;
         this.tape = tape;
         this.clients = new LoopGroup(tape.isLive() ? wanted : 1, "io");
-        this.loops = clients.all();
+        this.replication = tape.isLive() ? new LoopGroup(1, "io-replication") : clients;
+        this.loops = Stream.concat(clients.all().stream(), replication.all().stream()).toList();
         if (!tape.isLive()) {
             SingleThreadEventExecutor only = (SingleThreadEventExecutor) clients.first().eventLoop();
             tape.attach(only, only::pendingTasks);
@@ -82,17 +86,17 @@ public final class IoLoops implements AutoCloseable {
         return tape;
     }
 
-    /** One of the loops, as something that runs tasks. */
+    /** One of the clients' loops, as something that runs tasks. */
     public Executor executor() {
         return clients.first().eventLoop();
     }
 
-    /** A new executor on that loop, with the guarantees of {@link OrderedTasks}. */
+    /** A new executor on the loop of replication, with the guarantees of {@link OrderedTasks}. */
     public Executor newOrderedExecutor() {
-        return new OrderedTasks(clients.first());
+        return new OrderedTasks(replication.first());
     }
 
-    /** The loop for a new connection, in turn. */
+    /** The loop for a new client, in turn. */
     IoLoop nextLoop() {
         return clients.next();
     }
@@ -118,6 +122,11 @@ public final class IoLoops implements AutoCloseable {
 
     LoopGroup clients() {
         return clients;
+    }
+
+    /** The one loop that carries the connections between servers, and no client's. */
+    LoopGroup replication() {
+        return replication;
     }
 
     /** How many accepted connections are open. */
@@ -195,6 +204,8 @@ public final class IoLoops implements AutoCloseable {
         if (threads != null) {
             threads.shutdownNow();
         }
-        clients.netty().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        for (LoopGroup group : List.of(replication, clients)) {
+            group.netty().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        }
     }
 }

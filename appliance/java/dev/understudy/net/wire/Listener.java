@@ -16,6 +16,7 @@ import dev.understudy.net.socket.SystemErrors;
 import dev.understudy.net.socket.UnixAddress;
 import dev.understudy.net.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -78,7 +79,7 @@ public final class Listener implements AutoCloseable {
             throw new IllegalArgumentException(remote.text() + " is not a listening remote; use ptcp:, pssl: or punix:");
         }
         this.loops = loops;
-        this.group = loops.clients();
+        this.group = isForOne ? loops.replication() : loops.clients();
         this.remote = remote;
         this.options = options;
         this.tls = tls;
@@ -94,7 +95,7 @@ public final class Listener implements AutoCloseable {
         return open(new Listener(loops, remote, options, tls, acceptor, false));
     }
 
-    /** Listens as {@link #open} does, for one partner: each connection has the remote's own name, like one that this server has made. */
+    /** Listens as {@link #open} does, for one source. Its connections have the remote's name and the loop of replication, like those that this server makes. */
     public static Listener openForOne(IoLoops loops, Remote remote, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
         return open(new Listener(loops, remote, options, tls, acceptor, true));
     }
@@ -444,6 +445,17 @@ public final class Listener implements AutoCloseable {
         @Override
         public ConnectionHandler opened(Connection connection) {
             return acceptor.onConnected(connection);
+        }
+
+        @Override
+        public boolean move(Connection connection, ByteBuf unread) {
+            Handover.start(connection, unread, loops.replication().first(), channel -> connection(channel, connection.name()), successor -> {
+                connections.remove(connection);
+                if (successor != null && closed) {
+                    successor.close(CloseReason.local("remote deconfigured"));
+                }
+            });
+            return true;
         }
 
         @Override

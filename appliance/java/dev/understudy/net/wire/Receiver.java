@@ -39,6 +39,9 @@ final class Receiver extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object data) {
         ByteBuf buffer = (ByteBuf) data;
+        if (bytes == 0 && connection.moveIfFromServer(buffer)) {
+            return;
+        }
         try {
             receive(buffer);
         } finally {

@@ -39,7 +39,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         this.connection = connection;
         this.tls = tls;
         this.engine = session.engine();
-        this.handler = new TlsHandler(session, loops.handshakes().executor(connection::isClosed), connection::owesReplies,
+        // After a handover the connection is closed, but its socket may still need a calculation, such as for new keys.
+        this.handler = new TlsHandler(session, loops.handshakes().executor(() -> !connection.channel().isOpen()), connection::owesReplies,
                 () -> connection.close(CloseReason.local("certificate revoked")));
     }
 

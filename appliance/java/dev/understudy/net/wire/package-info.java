@@ -9,6 +9,7 @@
  * <p>What holds always:
  * <ul>
  * <li>A connection belongs to one loop from its first to its last byte; its handler is called on that loop only, one call at a time.
+ * <li>Clients never use the loop of replication. Another server that arrives on a clients' listener is handed over to it as a new connection.
  * <li>Whatever the other side does, memory is bounded ({@link dev.understudy.net.wire.WireLimits}), and at worst its own connection is closed.
  * <li>Nothing on a loop waits: names, certificates and very long messages are seen to by background threads. So an echo request is
  *     answered, and a probe sent, whatever the databases are doing.

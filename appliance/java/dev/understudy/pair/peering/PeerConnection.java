@@ -5,12 +5,18 @@ import dev.understudy.net.wire.CloseReason;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.net.wire.JsonRpcMessage;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Joins a real connection to its {@link PeerLink}, or to row-by-row replication if the other server offers nothing else. */
 public final class PeerConnection implements PeerChannel, ConnectionHandler {
+    private static final String HELLO_MEMBER = "\"method\":\"" + PeerMethod.HELLO + "\"";
+    /** A server's hello has that member within so many bytes. */
+    private static final int HELLO_HEAD_BYTES = 64;
+
     private final Connection connection;
     /** Null if the other side has dialled. */
     private final Function<Connection, ConnectionHandler> rowByRow;
@@ -34,6 +40,12 @@ public final class PeerConnection implements PeerChannel, ConnectionHandler {
         PeerConnection channel = new PeerConnection(made, rowByRow);
         channel.link = endIfClosed(peers.greet(database, channel, trouble), made);
         return channel;
+    }
+
+    /** Whether a connection's first bytes look like a server's hello. This only chooses its loop, so a wrong guess costs nothing but time. */
+    public static boolean beginsWithHello(ByteBuffer firstBytes) {
+        ByteBuffer head = firstBytes.slice(firstBytes.position(), Math.min(firstBytes.remaining(), HELLO_HEAD_BYTES));
+        return StandardCharsets.ISO_8859_1.decode(head).toString().contains(HELLO_MEMBER);
     }
 
     /** As {@link Peers#accept}. */

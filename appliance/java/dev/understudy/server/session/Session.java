@@ -23,6 +23,7 @@ import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Watcher;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -490,6 +491,11 @@ final class Session implements ConnectionHandler, Watcher {
         databaseChangeAware = true;
         connection.account().setClient(false);
         peer = PeerConnection.accept(all.means().peers(), connection, hello);
+    }
+
+    @Override
+    public boolean isFromServer(ByteBuffer firstBytes) {
+        return PeerConnection.beginsWithHello(firstBytes) && principal.may(PeerMethod.HELLO);
     }
 
     @Override

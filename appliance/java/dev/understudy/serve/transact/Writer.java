@@ -28,6 +28,9 @@ public final class Writer {
     /** A batch takes no task of a client that would probably end after this time, because its replies would wait for that. */
     static final long BATCH_LIMIT_NS = 2_000_000;
 
+    /** A batch that has waited this long for its loop moves to the thread when a task comes from elsewhere. A busy loop then holds up only its own clients. */
+    static final long LOOP_WAIT_LIMIT_NS = 50_000_000;
+
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
 
     /** Something to do with the database. */
@@ -74,11 +77,16 @@ public final class Writer {
         }
     }
 
+    /** A batch in the queue of a loop. It runs there unless it has moved meanwhile. */
+    private record Offer(Executor loop, long sinceNs) {}
+
     // Guarded by this.
     private final ArrayDeque<Task> own = new ArrayDeque<>();
     private final FairQueue<Task> ofClients = new FairQueue<>();
     private FairQueue.Lane<Task> lane;
     private boolean isAwake;
+    /** The next batch, while it waits for a loop; else null. */
+    private Offer offer;
 
     private final LongSupplier clockNs;
     private final Executor thread;
@@ -143,7 +151,25 @@ public final class Writer {
         if (add(task)) {
             boolean onThread = loop == null || task.isLong();
             runNext(onThread ? thread : loop, onThread, false);
+        } else if (withdrawOverdueOffer(loop)) {
+            runNext(thread, true, false);
         }
+    }
+
+    private synchronized boolean withdrawOverdueOffer(Executor caller) {
+        return offer != null && offer.loop() != caller && clockNs.getAsLong() - offer.sinceNs() > LOOP_WAIT_LIMIT_NS && claim(offer);
+    }
+
+    private synchronized Offer offerTo(Executor loop) {
+        offer = new Offer(loop, clockNs.getAsLong());
+        return offer;
+    }
+
+    /** Returns true for the one caller that may run or move the batch. */
+    private synchronized boolean claim(Offer offered) {
+        boolean isOpen = offer == offered;
+        offer = isOpen ? null : offer;
+        return isOpen;
     }
 
     /** Returns whether the writer was idle. */
@@ -203,17 +229,26 @@ public final class Writer {
 
     /** @param yields whether an I/O loop looks at its sockets first, as it does before a scheduled task */
     private void runNext(Executor where, boolean mayTakeLong, boolean yields) {
+        if (where == thread) {
+            thread.execute(() -> runBatch(thread, mayTakeLong));
+            return;
+        }
+        Offer offered = offerTo(where);
+        Runnable batch = () -> {
+            if (claim(offered)) {
+                runBatch(where, mayTakeLong);
+            }
+        };
         try {
             if (yields && where instanceof ScheduledExecutorService loop) {
-                loop.schedule(() -> runBatch(where, mayTakeLong), 0, TimeUnit.NANOSECONDS);
+                loop.schedule(batch, 0, TimeUnit.NANOSECONDS);
             } else {
-                where.execute(() -> runBatch(where, mayTakeLong));
+                where.execute(batch);
             }
         } catch (RejectedExecutionException stopped) {
-            if (where == thread) {
-                throw stopped;
+            if (claim(offered)) {
+                runNext(thread, true, false);
             }
-            runNext(thread, true, false);
         }
     }
 

@@ -67,6 +67,25 @@ class WriterTest {
     }
 
     @Test
+    void aBatchLeavesALoopThatKeepsOthersWaiting() {
+        writer.submit(task("a"), loop);
+        writer.submit(task("b"), null);
+        nowNs += Writer.LOOP_WAIT_LIMIT_NS + 1;
+        writer.submit(task("c"), loop);
+        assertEquals(0, thread.tasks.size());
+        writer.submit(task("d"), writer.hereFirst());
+        assertTrue(thread.runOne());
+        assertEquals(List.of("a", "b", "c", "d", "end"), done);
+
+        done.clear();
+        writer.submit(task("e"), loop);
+        assertTrue(loop.runOne());
+        assertEquals(List.of(), done, "the batch that has moved does not run on the loop too");
+        assertTrue(loop.runOne());
+        assertEquals(List.of("e", "end"), done);
+    }
+
+    @Test
     void aBatchEndsAtItsLimitAndTheNextFollows() {
         for (int i = 0; i <= Writer.BATCH_LIMIT_TASKS; i++) {
             writer.submit(task("t"), loop);

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -287,6 +288,14 @@ public final class JsonWriter {
     public JsonWriter append(byte[] text, int from, int count) {
         reserve(count);
         System.arraycopy(text, from, buffer, length, count);
+        length += count;
+        return this;
+    }
+
+    /** Appends bytes of a buffer, which may be outside the heap. Its position does not change. */
+    public JsonWriter append(ByteBuffer text, int from, int count) {
+        reserve(count);
+        text.get(from, buffer, length, count);
         length += count;
         return this;
     }

@@ -17,6 +17,11 @@ import java.util.function.Consumer;
  */
 final class Dump implements TextParts {
     private static final int SLICE_BYTES = 100;
+    /**
+     * The first part copies a shared text up to this size if that completes the dump, which then needs no other thread. Every client that connects
+     * requests such a dump: the schemas in {@code _Server}.
+     */
+    private static final int COPIED_LIMIT_BYTES = 64 << 10;
 
     private final Monitors monitors;
     private final SharedView view;
@@ -31,6 +36,7 @@ final class Dump implements TextParts {
     private TableSchema openTable;
     /** The next row of the first slice. */
     private int next;
+    private boolean isFirstPart = true;
     private int rowCount;
     private long heldBytes;
     /** The earlier versions of changed rows. They cost nothing for as long as the history has them too. */
@@ -128,6 +134,7 @@ final class Dump implements TextParts {
             text.put('}').put('}');
             openTable = null;
         }
+        isFirstPart = false;
         return ByteBuffer.wrap(text.array(), 0, text.length());
     }
 
@@ -166,10 +173,10 @@ final class Dump implements TextParts {
             if (part.wants(row)) {
                 writer.write(text, kind, row);
             }
-        } else if (cached.isDirect()) {
+        } else if (cached.isDirect() && !(isFirstPart && slices.size() == 1 && cached.remaining() <= COPIED_LIMIT_BYTES)) {
             shared = cached.slice(1, cached.remaining() - 1);
         } else {
-            text.append(cached.array(), 1, cached.remaining() - 1);
+            text.append(cached, 1, cached.remaining() - 1);
         }
         return cached != null || next == part.rows().length;
     }

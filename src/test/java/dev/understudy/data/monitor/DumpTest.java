@@ -73,6 +73,18 @@ class DumpTest {
         assertTrue(shared > first.text.size() - TestSink.PART_BYTES, "each page of the large table is one piece of memory");
     }
 
+    /** As the schemas in _Server do. */
+    @Test
+    void aFewLongRowsAreEncodedAtOnce() {
+        db.commit(now -> now.update("U", 1, "x", "'" + "schema".repeat(5_000) + "'"));
+        for (int client = 0; client < 2; client++) {
+            Update update = watch(db, "['P','m',{'U':{}}]").dump(db.moment(), UuidAtom.ZERO);
+            assertTrue(update.isEncoded());
+            assertEquals("schema".repeat(5_000), Expectation.parse(update.pieces().getFirst()).findValue("x").asText());
+        }
+        assertEquals(1, db.monitors.statistics().pagesShared());
+    }
+
     private static boolean sameMemory(ByteBuffer a, ByteBuffer b) {
         return a.isDirect() && b.isDirect() && MemorySegment.ofBuffer(a).address() == MemorySegment.ofBuffer(b).address();
     }

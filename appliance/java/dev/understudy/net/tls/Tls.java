@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,8 @@ public final class Tls {
 
     private final Executor background;
     private final RevocationWatch revocations = new RevocationWatch();
+    /** The handshakes that wait for a check of the files that has not begun. Guarded by itself. */
+    private final List<Consumer<TlsContext>> waiting = new ArrayList<>();
     private volatile TlsSettings settings = TlsSettings.NONE;
     private TlsSettings loadedSettings;
     private List<Object> loadedStamps = List.of();
@@ -56,6 +59,33 @@ public final class Tls {
     /** What a handshake made now is to use; null when the settings or their files do not do, which has been logged. Reads files. */
     public TlsContext current() {
         return refresh(false);
+    }
+
+    /**
+     * Passes on the result of {@link #current} without blocking the caller. The handshakes of a storm share one check of the files, but each gets a check
+     * that began after its call.
+     *
+     * @param thread where the files are read and {@code handshake} runs; the same for all calls
+     */
+    public void withCurrent(Executor thread, Consumer<TlsContext> handshake) {
+        boolean isFirst;
+        synchronized (waiting) {
+            isFirst = waiting.isEmpty();
+            waiting.add(handshake);
+        }
+        if (isFirst) {
+            thread.execute(this::serveWaiting);
+        }
+    }
+
+    private void serveWaiting() {
+        List<Consumer<TlsContext>> batch;
+        synchronized (waiting) {
+            batch = List.copyOf(waiting);
+            waiting.clear();
+        }
+        TlsContext now = current();
+        batch.forEach(handshake -> handshake.accept(now));
     }
 
     /** What the files said when they were read last, or null. Nothing waits. */

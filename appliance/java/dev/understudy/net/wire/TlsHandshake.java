@@ -59,20 +59,17 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         connection.account().add(Use.CONNECTIONS, Connection.TLS_BYTES);
         connection.setReading(false);
         connection.channel().pipeline().addLast(new EarlyEnd(connection));
-        loops.background().execute(() -> {
-            TlsContext now = tls.current();
-            connection.execute(() -> {
-                if (connection.isClosed()) {
-                    return;
-                }
-                if (now == null) {
-                    connection.close(new CloseReason(CloseReason.Kind.FAILURE, "Protocol not available"));
-                } else {
-                    new TlsHandshake(loops, connection, now, maker.apply(now.engines())).start();
-                    connection.setReading(true);
-                }
-            });
-        });
+        tls.withCurrent(loops.background(), now -> connection.execute(() -> {
+            if (connection.isClosed()) {
+                return;
+            }
+            if (now == null) {
+                connection.close(new CloseReason(CloseReason.Kind.FAILURE, "Protocol not available"));
+            } else {
+                new TlsHandshake(loops, connection, now, maker.apply(now.engines())).start();
+                connection.setReading(true);
+            }
+        }));
     }
 
     private void start() {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.socket.Remote;
 import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsContext;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.net.tls.TlsSettings.TrustAnyone;
 import dev.understudy.net.tls.TlsSettings.TrustBootstrap;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,6 +99,24 @@ class TlsTest {
             assertTrue(accepted.getFirst().connection.name().startsWith("ssl:127.0.0.1:"));
             assertTrue(wire.tls.certificateValidUntil() != null);
         }
+    }
+
+    @Test
+    void waitingHandshakesShareACheckOfTheFilesAndLaterOnesGetTheirOwn() {
+        Tls tls = new Tls(task -> { });
+        List<Runnable> checks = new ArrayList<>();
+        List<TlsContext> contexts = new ArrayList<>();
+        tls.configure(files.settings("server", "ca"));
+        tls.withCurrent(checks::add, contexts::add);
+        tls.withCurrent(checks::add, _ -> {
+            tls.configure(files.settings("server", "otherca"));
+            tls.withCurrent(checks::add, contexts::add);
+        });
+        assertEquals(1, checks.size());
+        checks.removeFirst().run();
+        checks.removeFirst().run();
+        assertEquals(2, contexts.size());
+        assertNotEquals(contexts.getFirst().trustFingerprint(), contexts.getLast().trustFingerprint());
     }
 
     @Test

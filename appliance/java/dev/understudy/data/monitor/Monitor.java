@@ -199,7 +199,7 @@ public final class Monitor {
     }
 
     /** Continues from a place of its own. The updates that are ready will be made again. */
-    void fallBehind() {
+    public void fallBehind() {
         if (isCarried) {
             isCarried = false;
             place = place != null ? place : audience.place();
@@ -238,7 +238,7 @@ public final class Monitor {
     }
 
     /**
-     * Moves on to a commit, unless it is there already. In an audience that must be the audience's place, and the caller repeats this until it returns null.
+     * Moves on to a commit, unless it is there already. While an audience carries this, that must be its place. Repeat until it returns null.
      *
      * @return what the client is to be told, or null when that is nothing
      */
@@ -418,7 +418,8 @@ public final class Monitor {
     /** Writes a whole notification; for updates that are better copied than sent in parts. */
     public void write(JsonWriter writer, Update update) {
         writeOpening(writer, update);
-        for (byte[] piece : update.pieces()) {
+        for (int i = 0; i < update.pieces().size(); i++) {
+            byte[] piece = update.pieces().get(i);
             writer.append(piece, 0, piece.length);
         }
         writer.append(CLOSING, 0, CLOSING.length);

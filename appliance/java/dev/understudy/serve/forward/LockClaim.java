@@ -27,6 +27,11 @@ public final class LockClaim implements Claim {
         /** Runs an action on the client's thread, later. Thread-safe. */
         void execute(Runnable action);
 
+        /** The same for a grant that this server decides alone. It must follow the former holder's writes, which may still be running. Thread-safe. */
+        default void executeGrant(Runnable action) {
+            execute(action);
+        }
+
         /** Runs an action once the client's monitors have been sent everything that this server shows. */
         void afterUpdates(Runnable action);
 
@@ -52,7 +57,11 @@ public final class LockClaim implements Claim {
 
         @Override
         public void locked(String name) {
-            client.execute(() -> gained(this));
+            if (isLocal()) {
+                client.executeGrant(() -> gained(this));
+            } else {
+                client.execute(() -> gained(this));
+            }
         }
 
         @Override

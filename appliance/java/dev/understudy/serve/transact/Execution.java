@@ -303,6 +303,11 @@ public final class Execution {
         }), loop);
     }
 
+    /** Completes when the running batch ends, if it has asserted a lock; else at once. The lock may have passed to another client since. Thread-safe. */
+    public CompletableFuture<Void> assertedWrites() {
+        return writer.assertedWrites();
+    }
+
     /** Whether something is written and not yet shown. Any thread; the answer may be a moment old. */
     public boolean holdsCommits() {
         return transactor.gate().heldBatches() > 0;

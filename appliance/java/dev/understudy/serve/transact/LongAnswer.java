@@ -5,6 +5,7 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.engine.EffortLimit;
 import dev.understudy.data.engine.Lookups;
 import dev.understudy.data.engine.TransactRequest;
+import dev.understudy.data.engine.TransactionContext;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.data.monitor.TextParts;
 import dev.understudy.net.wire.JsonRpcWriter;
@@ -38,7 +39,8 @@ public final class LongAnswer implements TextParts {
         this.lookups = new Lookups(database, snapshot, transaction.params());
         this.start = () -> {
             Database view = database.readOnlyView(snapshot);
-            return TransactRequest.read(view, lookups, transaction.context(view, true, reserved, nowMs, EffortLimit.UNLIMITED), transaction.params(), text);
+            TransactionContext context = transaction.context(view, true, reserved, nowMs, EffortLimit.UNLIMITED, transaction.client()::holdsLock);
+            return TransactRequest.read(view, lookups, context, transaction.params(), text);
         };
         JsonRpcWriter.beginReply(text, transaction.request());
     }

@@ -14,6 +14,7 @@ import dev.understudy.serve.access.Right;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A "transact" request that has not been answered yet. */
 public final class PendingTransaction {
@@ -243,8 +244,8 @@ public final class PendingTransaction {
         return request.params();
     }
 
-    TransactionContext context(Database database, boolean databaseReadOnly, boolean reserved, long nowMs, EffortLimit effort) {
-        return new TransactionContext(databaseReadOnly || !principal.may(Right.WRITE), reserved, client::holdsLock, principal.accessTo(database),
+    TransactionContext context(Database database, boolean databaseReadOnly, boolean reserved, long nowMs, EffortLimit effort, Predicate<String> holdsLock) {
+        return new TransactionContext(databaseReadOnly || !principal.may(Right.WRITE), reserved, holdsLock, principal.accessTo(database),
                 nowMs - TimeUnit.NANOSECONDS.toMillis(startNs), effort);
     }
 

@@ -315,7 +315,10 @@ public final class Transactor {
     }
 
     private TransactionContext context(PendingTransaction transaction, EffortLimit effort) {
-        return transaction.context(database, admission.refusesWriters(), reserved, means.nowMs(), effort);
+        return transaction.context(database, admission.refusesWriters(), reserved, means.nowMs(), effort, lock -> {
+            means.writer().noteAssert();
+            return transaction.client().holdsLock(lock);
+        });
     }
 
     /** The contents as everybody may see them; with nothing half done. */

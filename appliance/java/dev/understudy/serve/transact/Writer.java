@@ -1,6 +1,7 @@
 package dev.understudy.serve.transact;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -95,6 +96,8 @@ public final class Writer {
     private BooleanSupplier isEveryTaskLong = () -> false;
     /** Who may work on the database now. Not volatile: a thread sees itself here only as long as it is so. */
     private Thread running = Thread.currentThread();
+    /** Completes at the end of the last batch that has asserted a lock. */
+    private volatile CompletableFuture<Void> asserted = CompletableFuture.completedFuture(null);
 
     /** @param thread where long tasks run */
     Writer(Executor thread, LongSupplier clockNs) {
@@ -116,6 +119,18 @@ public final class Writer {
     /** Keeps all tasks off the I/O loops while a condition holds, which is tested on the writer. Call when {@link #endBatches} may be called. */
     void avoidLoopsWhile(BooleanSupplier condition) {
         isEveryTaskLong = condition;
+    }
+
+    /** Call on the writer before a transaction checks that its client holds a lock. */
+    void noteAssert() {
+        if (asserted.isDone()) {
+            asserted = new CompletableFuture<>();
+        }
+    }
+
+    /** As {@link Execution#assertedWrites}. */
+    CompletableFuture<Void> assertedWrites() {
+        return asserted;
     }
 
     /** Where somebody brings a short task who may do a little of the work of others, but not all of it: he runs the first batch, and a thread the rest. */
@@ -273,6 +288,7 @@ public final class Writer {
             }
         }
         guarded(endOfBatch);
+        asserted.complete(null);
         running = null;
         if (staysAwake()) {
             // A busy loop gives a batch only one turn among thousands of tasks.

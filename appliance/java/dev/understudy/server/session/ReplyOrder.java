@@ -2,6 +2,7 @@ package dev.understudy.server.session;
 
 import dev.understudy.serve.transact.PendingTransaction;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 
 /**
  * The order in which the replies to one client leave: that of its requests. A request whose reply waits for something that may take long, such as a "wait" or a
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
  */
 final class ReplyOrder {
     private final ArrayDeque<Place> places = new ArrayDeque<>(2);
+    private final BooleanSupplier mustWait;
     /** How many have reason to let nothing leave, such as a message that has not ended. */
     private int holds;
     /** Whether replies are ready that wait for others. */
@@ -43,6 +45,15 @@ final class ReplyOrder {
         }
     }
 
+    /** @param mustWait nothing leaves while it is true. Other threads may make it true; call {@link #advance} when it becomes false */
+    ReplyOrder(BooleanSupplier mustWait) {
+        this.mustWait = mustWait;
+    }
+
+    private boolean isHeld() {
+        return holds > 0 || mustWait.getAsBoolean();
+    }
+
     /** Whether replies are ready that wait for others. Any thread may call. */
     boolean blocks() {
         return blocks;
@@ -51,7 +62,7 @@ final class ReplyOrder {
     /** Whether a reply that is ready may leave at once. */
     boolean isEmpty() {
         skipPassable();
-        return holds == 0 && places.isEmpty();
+        return !isHeld() && places.isEmpty();
     }
 
     private void skipPassable() {
@@ -76,7 +87,7 @@ final class ReplyOrder {
 
     /** Whether the reply to a request may leave now; it gives up its place then. */
     boolean isTurnOf(Place place) {
-        if (holds > 0) {
+        if (isHeld()) {
             return false;
         } else if (place.isPassable()) {
             return true;
@@ -102,7 +113,7 @@ final class ReplyOrder {
 
     /** Lets everything leave whose turn it is. */
     void advance() {
-        while (holds == 0 && !places.isEmpty()) {
+        while (!places.isEmpty() && !isHeld()) {
             Place first = places.getFirst();
             if (first.reply == null && !first.isPassable()) {
                 return;

@@ -43,6 +43,7 @@ final class SchemaConversion {
         all.means().converter().convert(database, schema, connection::hasEnded).whenComplete((nothing, failure) -> connection.execute(() -> {
             // Who comes after the reply, perhaps because of it, has seen nothing else.
             Consumer<String> unaware = all.unaware();
+            session.catchUp();
             if (failure == null) {
                 session.replyEmpty(request);
             } else if (cause(failure) instanceof OvsdbException error) {

@@ -52,7 +52,7 @@ final class Session implements ConnectionHandler, Watcher {
     private final SessionLocks locks;
     private final SessionMonitors monitors;
     private final SessionTransactions transactions;
-    private final ReplyOrder order = new ReplyOrder();
+    private final ReplyOrder order;
     private final SessionOutput output;
     private volatile boolean databaseChangeAware;
     private volatile boolean isBackup;
@@ -74,9 +74,10 @@ final class Session implements ConnectionHandler, Watcher {
         this.connection = connection;
         this.remote = remote;
         this.principal = principal;
-        this.locks = new SessionLocks(this, connection, all.means().locks(), all.means().databases(), all.lockQuotas());
         this.output = new SessionOutput(this, connection, all.means().encoders());
         this.monitors = new SessionMonitors(this, output, connection, all);
+        this.order = new ReplyOrder(monitors.lockEvents()::isPending);
+        this.locks = new SessionLocks(this, connection, monitors.lockEvents(), all);
         this.transactions = new SessionTransactions(this, order, output, connection, locks, monitors);
         connection.account().setClient(true);
     }
@@ -211,6 +212,7 @@ final class Session implements ConnectionHandler, Watcher {
         if (!principal.may(Right.READ)) {
             Refusals.dismiss(this, connection, request);
         } else if (request != null) {
+            monitors.catchUp();
             inTurn(() -> Refusals.answer(this, connection, request), true);
         } else {
             LOG.debug("{}: received unexpected notification", name());
@@ -220,7 +222,10 @@ final class Session implements ConnectionHandler, Watcher {
     private void onRequest(JsonRpcMessage request) {
         if (request.method().equals("transact")) {
             transact(request);
-        } else if (request.method().equals("unlock") && transactions.forwarded().precede(request)) {
+            return;
+        }
+        monitors.catchUp();
+        if (request.method().equals("unlock") && transactions.forwarded().precede(request)) {
             transactions.forwarded().hold(() -> {
                 inTurn(request);
                 transactions.leaveIfDone();
@@ -255,6 +260,7 @@ final class Session implements ConnectionHandler, Watcher {
                 inTurn(() -> transact(request), true);
             }
         } catch (OvsdbException e) {
+            monitors.catchUp();
             inTurn(() -> refuse(request, e), true);
         }
     }
@@ -435,6 +441,11 @@ final class Session implements ConnectionHandler, Watcher {
         monitors.flushUnlessBusy();
     }
 
+    /** As {@link SessionMonitors#catchUp}. */
+    void catchUp() {
+        monitors.catchUp();
+    }
+
     /** Sends a notification with one string as its parameter. */
     void sendNotification(String method, String parameter) {
         output.send(out -> {
@@ -501,6 +512,7 @@ final class Session implements ConnectionHandler, Watcher {
     @Override
     public void onEcho(Connection from, Runnable reply) {
         if (principal.may("echo")) {
+            monitors.catchUp();
             inTurn(reply, false);
         } else {
             Refusals.dismiss(this, connection, null);
@@ -509,6 +521,7 @@ final class Session implements ConnectionHandler, Watcher {
 
     @Override
     public void onInputEnd(Connection from) {
+        monitors.catchUp();
         transactions.endInput();
     }
 

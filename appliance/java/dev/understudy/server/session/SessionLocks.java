@@ -33,6 +33,7 @@ final class SessionLocks {
 
     private final Session session;
     private final Connection connection;
+    private final LockEvents events;
     private final Principal principal;
     private final SharedLocks shared;
     private final Databases databases;
@@ -54,7 +55,12 @@ final class SessionLocks {
 
         @Override
         public void execute(Runnable action) {
-            connection.execute(action);
+            events.add(action);
+        }
+
+        @Override
+        public void executeGrant(Runnable action) {
+            events.addGrant(action);
         }
 
         @Override
@@ -102,13 +108,14 @@ final class SessionLocks {
         }
     }
 
-    SessionLocks(Session session, Connection connection, SharedLocks shared, Databases databases, LockQuotas quotas) {
+    SessionLocks(Session session, Connection connection, LockEvents events, Sessions all) {
         this.session = session;
         this.connection = connection;
         this.principal = session.principal();
-        this.shared = shared;
-        this.databases = databases;
-        this.quotas = quotas;
+        this.events = events;
+        this.shared = all.means().locks();
+        this.databases = all.means().databases();
+        this.quotas = all.lockQuotas();
     }
 
     /** Does "lock" or "steal", and replies. */
@@ -128,10 +135,16 @@ final class SessionLocks {
         connection.account().add(Use.LOCKS, heldBytes(name));
         if (claim.isImminent()) {
             notices.await(request, steal ? STEAL_REPLY_LIMIT_MS : LOCK_REPLY_LIMIT_MS);
+        } else if (claim.isGranted()) {
+            events.replyWithGrant(() -> replyAfterUpdates(request, true));
         } else {
-            session.flushUpdates();
-            reply(request, claim.isGranted());
+            replyAfterUpdates(request, false);
         }
+    }
+
+    private void replyAfterUpdates(JsonRpcMessage request, boolean isLocked) {
+        session.flushUpdates();
+        reply(request, isLocked);
     }
 
     private void reply(JsonRpcMessage request, boolean isLocked) {

@@ -22,11 +22,14 @@ import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.JsonRpcMessage;
 import dev.understudy.net.wire.JsonRpcWriter;
 import dev.understudy.serve.configuration.PairModel;
+import dev.understudy.serve.transact.Execution;
 import dev.understudy.serve.transact.MessageId;
 import dev.understudy.serve.transact.ServedDatabase;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -75,6 +78,7 @@ final class SessionMonitors {
     private boolean closed;
     private volatile List<String> resumable = List.of();
     private final AtomicLong conditionChanges = new AtomicLong();
+    private final LockEvents lockEvents;
 
     SessionMonitors(Session session, SessionOutput output, Connection connection, Sessions all) {
         this.session = session;
@@ -82,6 +86,16 @@ final class SessionMonitors {
         this.connection = connection;
         this.all = all;
         this.queued = given -> output.onLoop(() -> takeTurn(given));
+        this.lockEvents = new LockEvents(session, this, connection, all.means().databases());
+    }
+
+    LockEvents lockEvents() {
+        return lockEvents;
+    }
+
+    /** Whether a monitor is beginning or changing its conditions. */
+    boolean isBusy() {
+        return busy;
     }
 
     /** How many monitors there are. Any thread may ask; the number may be a moment old. */
@@ -118,6 +132,7 @@ final class SessionMonitors {
         busy = false;
         forgotten.forEach(this::cancel);
         forgotten.clear();
+        lockEvents.runSoon();
         session.release();
     }
 
@@ -273,6 +288,7 @@ final class SessionMonitors {
 
     /** @param next an update that must follow the reply at once, or null */
     private void reply(JsonRpcMessage request, Watch watch, boolean found, Update rows, Update next) {
+        catchUp();
         sendIndex();
         if (closed) {
             abandon(watch);
@@ -286,7 +302,7 @@ final class SessionMonitors {
         }
         watch.audience = watch.database.add(session);
         watch.group.audience = watch.audience;
-        watch.monitor.join(watch.audience, () -> watch.group.due.add(watch), () -> flush(watch, false));
+        watch.monitor.join(watch.audience, () -> watch.group.due.add(watch), () -> flush(watch));
         send(watch, rows, opening.toByteArray(), tellsSince ? SINCE_END : END);
         output.afterwards(() -> {
             watch.hasContents = true;
@@ -408,7 +424,7 @@ final class SessionMonitors {
             finish(request, watch, conditions);
         } else {
             conditions.abandon();
-            flush(watch, false);
+            flush(watch);
         }
     }
 
@@ -475,15 +491,22 @@ final class SessionMonitors {
         }
     }
 
-    /** Sends what is new, if the client takes it. */
+    /** Sends what the loop's last round has left, if the client takes it. */
     void flush() {
-        flush(false);
+        for (Watches.Group group : watches.groups()) {
+            List.copyOf(group.due).forEach(this::flush);
+        }
+    }
+
+    /** Sends all that is committed, if the client takes it. Clients rely on a reply to follow those updates. */
+    void catchUp() {
+        flushCommitted(false);
     }
 
     /** Sends what is new, also to a client that has much to read already: what is sent next must not come before. */
     void flushAll() {
         sendIndex();
-        flush(true);
+        flushCommitted(true);
     }
 
     /** The same, unless a monitor is beginning or changing its conditions. */
@@ -493,28 +516,62 @@ final class SessionMonitors {
         }
     }
 
-    private void flush(boolean always) {
+    /** Sends the updates up to a commit of each database, if the client takes them. */
+    void flushUpTo(Map<ServedDatabase, Commit> heads) {
         for (Watches.Group group : watches.groups()) {
-            if (group.audience == null || always && group.database.isReserved()) {
-                continue;
-            } else if (always) {
-                group.audience.advance();
-            }
-            for (Watch watch : List.copyOf(group.due)) {
-                flush(watch, always);
+            if (group.hasData() && heads.containsKey(group.database)) {
+                flush(group, heads.get(group.database), false);
             }
         }
     }
 
-    private void flush(Watch watch, boolean always) {
+    /** As {@link Execution#assertedWrites}, for all databases that the client monitors. */
+    CompletableFuture<Void> assertedWrites() {
+        return CompletableFuture.allOf(watches.groups().stream().filter(Watches.Group::hasData)
+                .map(group -> group.database.model().execution().assertedWrites()).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void flushCommitted(boolean always) {
+        for (Watches.Group group : watches.groups()) {
+            if (group.hasData()) {
+                flush(group, group.audience.advance(), always);
+            }
+        }
+    }
+
+    /** If the audience is at another commit, the monitors leave it until its next round. */
+    private void flush(Watches.Group group, Commit head, boolean always) {
+        boolean isAlone = group.audience.place() != head;
+        for (Watch watch : List.copyOf(isAlone ? group.all : group.due)) {
+            if (isAlone) {
+                watch.monitor.fallBehind();
+            }
+            flush(watch, head, always);
+        }
+    }
+
+    private void flush(Watch watch) {
+        if (isLive(watch)) {
+            flush(watch, watch.audience.place(), false);
+        }
+    }
+
+    private boolean takesMore() {
+        return output.isIdle() && connection.isWritable();
+    }
+
+    private void flush(Watch watch, Commit head, boolean always) {
         if (!isLive(watch)) {
             return;
         }
-        Commit head = always ? watch.audience.advance() : watch.audience.place();
-        if (always || output.isIdle() && connection.isWritable()) {
-            sendUpTo(watch, head);
+        Commit limit = watch.group.hasData() ? lockEvents.limit(watch.database, head) : head;
+        if (limit != head) {
+            watch.monitor.fallBehind();
+        }
+        if (always || takesMore()) {
+            sendUpTo(watch, limit);
         } else {
-            watch.monitor.hold(head);
+            watch.monitor.hold(limit);
             output.recharge();
         }
         if (!watch.monitor.isDue()) {
@@ -588,6 +645,7 @@ final class SessionMonitors {
             forgotten.add(database);
             return;
         }
+        catchUp();
         for (Watch watch : watches.of(database)) {
             if (!watch.isEnded) {
                 end(watch);

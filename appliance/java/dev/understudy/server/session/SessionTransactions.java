@@ -209,6 +209,7 @@ final class SessionTransactions implements PendingTransaction.Client {
 
     private void tellCanceled(PendingTransaction transaction, boolean isAskedFor) {
         if (session.isDatabaseChangeAware() && (isAskedFor || !inputEnded)) {
+            monitors.catchUp();
             session.refuse(transaction.request(), "canceled");
         }
     }

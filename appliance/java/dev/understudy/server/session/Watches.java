@@ -27,6 +27,11 @@ final class Watches {
         private Group(ServedDatabase database) {
             this.database = database;
         }
+
+        /** Whether a monitor has begun, and the database is not {@code _Server}. */
+        boolean hasData() {
+            return audience != null && !database.isReserved();
+        }
     }
 
     int size() {

@@ -11,6 +11,8 @@
  * <li>While a monitor begins or changes its conditions the session takes no requests and answers no transactions, and it always goes on afterwards: also when
  *     the database was removed or converted meanwhile, and when the work fails the session ends.
  * <li>What a transaction changed is told to a session before the transaction is answered there.
+ * <li>A reply or a lock notification follows the updates of earlier commits, whichever thread has committed them.
+ * <li>{@code stolen} precedes the thief's writes, and a grant follows the writes in which the former holder asserted the lock.
  * <li>Clients of locks are told later than the reply to their request, and never of a request that they took back.
  * </ul>
  *

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who waits for whom among the replies to one client. */
 class ReplyOrderTest {
-    private final ReplyOrder order = new ReplyOrder();
+    private final ReplyOrder order = new ReplyOrder(() -> false);
     private final List<String> sent = new ArrayList<>();
 
     private ReplyOrder.Place request() {

@@ -1,20 +1,25 @@
 package dev.understudy.data.monitor;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * The monitors of one database on one I/O loop. Those that are up to date share the audience's place in the history, so a commit costs nothing for the
  * monitors that it does not concern. A monitor that falls behind has a place of its own until it has caught up. Used only on that loop.
  */
 public final class Audience {
-    /** Up to this many members each encode an update of more rows than the limit on another thread. More members would repeat too much work. */
+    /** Up to this many members each encode a large update by themselves, as their clients read. More members share one text. */
     private static final int FEW_MEMBERS = 8;
+    /** The loop encodes no more rows than this at a time. */
     private static final int SHARED_LIMIT_ROWS = 16_384;
 
     private final Monitors monitors;
+    private final Threads threads;
     private final Subscriptions subscriptions = new Subscriptions();
     private final Set<Monitor> members = new LinkedHashSet<>();
     /** The members that have a place of their own. They are woken for every commit. */
@@ -22,8 +27,21 @@ public final class Audience {
     private List<Monitor> due = new ArrayList<>();
     /** Null without members, so that it keeps no history in memory. */
     private Commit place;
+    private boolean isEncoding;
 
-    public Audience(Monitors monitors) {
+    /** Where an audience's work runs. Thread-safe. */
+    public interface Threads {
+        /** How many loops have an audience of the database. They encode at the same time, so they share the free memory. */
+        int loopCount();
+
+        void offLoop(Runnable work);
+
+        /** Runs an action on the audience's loop, and then wakes the monitors that are due. */
+        void onLoop(Runnable action);
+    }
+
+    public Audience(Monitors monitors, Threads threads) {
+        this.threads = threads;
         this.monitors = monitors;
     }
 
@@ -32,19 +50,68 @@ public final class Audience {
         return place;
     }
 
-    /** Moves to the head of the history, and returns that. The monitors keep their updates until they are flushed. */
+    /** Whether another thread is making the next updates. The audience stays at its place until they are done. */
+    public boolean isEncoding() {
+        return isEncoding;
+    }
+
+    /** Moves to the head of the history unless that {@linkplain #isEncoding takes long}, and returns the head. Monitors keep their updates until flushed. */
     public Commit advance() {
         Commit head = monitors.history().head();
-        if (place != null && place != head) {
-            Commit from = place;
-            Broadcast broadcast = new Broadcast(subscriptions, monitors.budget().freeBytes() / 2,
-                    members.size() <= FEW_MEMBERS ? SHARED_LIMIT_ROWS : Long.MAX_VALUE);
-            if (!broadcast.run(from, head, (subscriber, update) -> deliver(subscriber, from, update))) {
-                members.forEach(Monitor::fallBehind);
-            }
+        Commit from = place;
+        if (from == null || from == head || isEncoding) {
+            return head;
+        } else if (broadcast(subscriptions, from, head, SHARED_LIMIT_ROWS, (subscriber, update) -> deliver(subscriber, from, update))) {
+            place = head;
+        } else if (members.size() > FEW_MEMBERS) {
+            encodeElsewhere(from, head);
+        } else {
+            members.forEach(Monitor::fallBehind);
             place = head;
         }
         return head;
+    }
+
+    /** Thread-safe for subscriptions that the caller owns. */
+    private boolean broadcast(Subscriptions recipients, Commit from, Commit to, long limitRows, BiConsumer<Subscriptions.Subscriber, Update> consumer) {
+        return new Broadcast(recipients, monitors.budget().freeBytes() / 2 / threads.loopCount(), limitRows).run(from, to, consumer);
+    }
+
+    /** The other thread gets a copy of the subscriptions, because members come, go and change their conditions meanwhile. */
+    private void encodeElsewhere(Commit from, Commit to) {
+        Subscriptions copy = new Subscriptions();
+        Map<SharedView, Update> updates = new HashMap<>();
+        for (Monitor monitor : members) {
+            copy.add(monitor, monitor.view());
+            updates.put(monitor.view(), null);
+        }
+        isEncoding = true;
+        threads.offLoop(() -> {
+            boolean isDone = false;
+            try {
+                isDone = broadcast(copy, from, to, Long.MAX_VALUE, (subscriber, update) -> updates.put(subscriber.view, update));
+            } finally {
+                Map<SharedView, Update> made = isDone ? updates : Map.of();
+                threads.onLoop(() -> encoded(from, to, made));
+            }
+        });
+    }
+
+    /** @param updates null for a view that sees no change. The monitors of a missing view continue alone */
+    private void encoded(Commit from, Commit to, Map<SharedView, Update> updates) {
+        isEncoding = false;
+        if (place != from) {
+            return; // All members have left.
+        }
+        for (Monitor monitor : members) {
+            Update update = updates.get(monitor.view());
+            if (!updates.containsKey(monitor.view())) {
+                monitor.fallBehind();
+            } else if (update != null && monitor.take(from, update)) {
+                due.add(monitor);
+            }
+        }
+        place = to;
     }
 
     private void deliver(Subscriptions.Subscriber subscriber, Commit from, Update update) {

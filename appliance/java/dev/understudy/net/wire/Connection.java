@@ -489,6 +489,11 @@ public final class Connection {
         return loop.eventLoop();
     }
 
+    /** The same for tasks that wait until the loop has read its sockets. In a recording they do not, because the order must not depend on time. */
+    public Executor nextPassExecutor() {
+        return tape.isLive() ? loop::executeInNextPass : loop.eventLoop();
+    }
+
     /** Whether the calling thread is this connection's loop. */
     public boolean isOnLoop() {
         return loop.isHere();

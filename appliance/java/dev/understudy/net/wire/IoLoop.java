@@ -41,6 +41,11 @@ final class IoLoop {
         }
     }
 
+    /** Runs {@code task} after the loop has read its sockets, as it does before a scheduled task. Call on the loop. */
+    void executeInNextPass(Runnable task) {
+        eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
     /** Memory for the bytes that were just read, until the next read on this loop. */
     byte[] scratch() {
         return scratch;
@@ -75,15 +80,14 @@ final class IoLoop {
         }
     }
 
-    /** Unlike a plain task, a scheduled one waits for the next round of the loop. */
     private void scheduleTurn() {
-        eventLoop.schedule(() -> {
+        executeInNextPass(() -> {
             Inbox next = awaitingTurn.remove();
             if (!awaitingTurn.isEmpty()) {
                 scheduleTurn();
             }
             next.takeTurn();
-        }, 0, TimeUnit.NANOSECONDS);
+        });
     }
 
     /** Flushes {@code outbox} once the tasks at hand are done, so that what they send leaves in one piece. */

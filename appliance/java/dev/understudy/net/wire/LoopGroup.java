@@ -12,7 +12,6 @@ import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** I/O loops that take new connections in turn. A loop's thread starts with its first task. Thread-safe. */
@@ -55,15 +54,15 @@ final class LoopGroup {
         return loops.get(Math.floorMod(next.getAndIncrement(), loops.size()));
     }
 
-    /** Submits an action once each loop has run the tasks that wait now, and has looked at its sockets, as it does before a scheduled task. */
+    /** Submits an action once each loop has run the tasks that wait now, and has read its sockets. */
     void afterPass(Executor where, Runnable action) {
         AtomicInteger left = new AtomicInteger(loops.size());
         for (IoLoop loop : loops) {
-            loop.execute(() -> loop.eventLoop().schedule(() -> {
+            loop.execute(() -> loop.executeInNextPass(() -> {
                 if (left.decrementAndGet() == 0) {
                     where.execute(action);
                 }
-            }, 0, TimeUnit.NANOSECONDS));
+            }));
         }
     }
 }

@@ -11,6 +11,12 @@ public interface Watcher {
     /** The I/O loop on which it lives. */
     Executor loop();
 
+    /** Runs tasks on that loop after it has read its sockets. Use on the loop. */
+    Executor nextPass();
+
+    /** Where the long work of clients is done. */
+    FairExecutor workers();
+
     /** Whether it is another server that keeps copies row by row: only such want to know whom they speak with. */
     boolean isBackup();
 

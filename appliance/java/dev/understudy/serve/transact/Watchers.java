@@ -7,41 +7,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * The sessions that have monitors of one database, by their I/O loops. However many transactions are committed before a loop gets to it, it has one task to
- * do, which wakes only the monitors that they concern.
- */
+/** The sessions that have monitors of one database, by their I/O loops. */
 final class Watchers {
     private final Monitors monitors;
     private final Map<Executor, OnLoop> loops = new ConcurrentHashMap<>();
 
-    private static final class OnLoop implements Runnable {
-        private final Executor loop;
-        private final Audience audience;
-        private final AtomicBoolean scheduled = new AtomicBoolean();
-        private final Set<Watcher> sessions = ConcurrentHashMap.newKeySet();
-
-        OnLoop(Executor loop, Audience audience) {
-            this.loop = loop;
-            this.audience = audience;
-        }
-
-        void schedule() {
-            if (!sessions.isEmpty() && scheduled.compareAndSet(false, true)) {
-                loop.execute(this);
+    private record OnLoop(DeliveryRounds rounds, Set<Watcher> sessions) {
+        void changed() {
+            if (!sessions.isEmpty()) {
+                rounds.changed();
             }
-        }
-
-        @Override
-        public void run() {
-            scheduled.set(false);
-            wake();
-        }
-
-        void wake() {
-            audience.takeDue().forEach(Writer::guarded);
         }
     }
 
@@ -51,9 +27,10 @@ final class Watchers {
 
     /** Adds a session; on its loop. */
     Audience add(Watcher session) {
-        OnLoop here = loops.computeIfAbsent(session.loop(), loop -> new OnLoop(loop, new Audience(monitors)));
+        OnLoop here = loops.computeIfAbsent(session.loop(),
+                loop -> new OnLoop(new DeliveryRounds(loop, session.nextPass(), session.workers(), loops::size, monitors), ConcurrentHashMap.newKeySet()));
         here.sessions.add(session);
-        return here.audience;
+        return here.rounds.audience();
     }
 
     /** Removes a session; on its loop. */
@@ -71,14 +48,11 @@ final class Watchers {
 
     /** Lets the sessions send what is new, soon. Any thread may call. */
     void changed() {
-        loops.values().forEach(OnLoop::schedule);
+        loops.values().forEach(OnLoop::changed);
     }
 
     /** Any thread may call. */
     void refreshIds() {
-        loops.values().forEach(here -> here.loop.execute(() -> {
-            here.audience.refreshIds();
-            here.wake();
-        }));
+        loops.values().forEach(here -> here.rounds.refreshIds());
     }
 }

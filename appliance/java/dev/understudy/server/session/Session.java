@@ -21,6 +21,7 @@ import dev.understudy.serve.access.Right;
 import dev.understudy.serve.readiness.Demand;
 import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.transact.FairExecutor;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Watcher;
 import java.nio.ByteBuffer;
@@ -113,6 +114,16 @@ final class Session implements ConnectionHandler, Watcher {
     @Override
     public Executor loop() {
         return connection.loopExecutor();
+    }
+
+    @Override
+    public Executor nextPass() {
+        return connection.nextPassExecutor();
+    }
+
+    @Override
+    public FairExecutor workers() {
+        return all.means().encoders();
     }
 
     /** Whether the client said that it can live with databases that come, go or change. Any thread may call. */
@@ -512,7 +523,7 @@ final class Session implements ConnectionHandler, Watcher {
     @Override
     public void onEcho(Connection from, Runnable reply) {
         if (principal.may("echo")) {
-            monitors.catchUp();
+            monitors.catchUpForEcho();
             inTurn(reply, false);
         } else {
             Refusals.dismiss(this, connection, null);

@@ -503,6 +503,15 @@ final class SessionMonitors {
         flushCommitted(false);
     }
 
+    /** The same, except for a very large update that is being encoded: it is not worth a text of its own for each client that probes the server. */
+    void catchUpForEcho() {
+        for (Watches.Group group : watches.groups()) {
+            if (group.hasData() && !group.audience.isEncoding()) {
+                flush(group, group.audience.advance(), false);
+            }
+        }
+    }
+
     /** Sends what is new, also to a client that has much to read already: what is sent next must not come before. */
     void flushAll() {
         sendIndex();

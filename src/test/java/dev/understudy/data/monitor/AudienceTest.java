@@ -16,14 +16,19 @@ import org.junit.jupiter.api.Test;
 /** Which monitors a commit touches. */
 class AudienceTest {
     private final TheatreDatabase db = new TheatreDatabase();
-    private final Audience audience = new Audience(db.monitors);
+    private final QueuedThreads threads = new QueuedThreads();
+    private final Audience audience = new Audience(db.monitors, threads);
     private final List<Integer> woken = new ArrayList<>();
     private final List<Integer> due = new ArrayList<>();
 
     private Monitor watch(int value) {
+        return watch(value, db.moment());
+    }
+
+    private Monitor watch(int value, HistorySnapshot moment) {
         Monitor monitor = db.open(MonitorMethod.MONITOR_COND_SINCE,
                 "['P','m',{'T':{'columns':['a','b'],'where':[['a','==',%d],['a','==',-1]]}},'%s']".formatted(value, UuidAtom.ZERO));
-        monitor.begin(db.moment());
+        monitor.begin(moment);
         monitor.join(audience, () -> due.add(value), () -> woken.add(value));
         monitor.keepUp();
         return monitor;
@@ -98,5 +103,31 @@ class AudienceTest {
         Update update = monitor.flush(audience.advance());
         assertEquals(0, update.sizeBytes(), "nothing is encoded yet");
         assertEquals(20_000, Expectation.parse(TestSink.textOf(update)).get("T").size());
+    }
+
+    @Test
+    void manyMonitorsShareAVeryLargeUpdateFromAnotherThread() {
+        List<Monitor> monitors = IntStream.range(0, 10).mapToObj(i -> watch(i == 0 ? 3 : 1)).toList();
+        HistorySnapshot before = db.moment();
+        db.commit(now -> IntStream.range(0, 20_000).forEach(row -> now.insert("T", row, "a", "" + (1 + row % 2))));
+        assertEquals(List.of(), wake(), "the loop has encoded nothing");
+        Monitor newcomer = watch(2, before);
+        Monitor hurried = monitors.getLast();
+        hurried.fallBehind();
+        assertEquals(10_000, rowCount(hurried.flush(db.history.head())));
+
+        threads.runAll();
+        assertEquals(10, wake().size());
+        Commit head = db.history.head();
+        Update shared = monitors.get(1).flush(head);
+        assertSame(shared, monitors.get(2).flush(head));
+        assertEquals(10_000, rowCount(shared));
+        assertEquals(10_000, rowCount(newcomer.flush(head)));
+        assertNull(hurried.flush(head));
+        assertNull(monitors.getFirst().flush(head));
+    }
+
+    private static int rowCount(Update update) {
+        return Expectation.parse(TestSink.textOf(update)).get("T").size();
     }
 }

@@ -124,7 +124,7 @@ class MonitorRandomTest {
         History history = new History(UuidAtom.of(99, 99), file == null ? 12 : 4, 1 << 20);
         TheatreDatabase next = new TheatreDatabase(random, history,
                 new MonitorLimits(4, 1 << 20, random.nextBoolean() ? 1 << 20 : 300, random.nextInt(4) > 0 ? 0 : ROWS, 1 + random.nextInt(4)));
-        audience = new Audience(next.monitors);
+        audience = new Audience(next.monitors, new QueuedThreads());
         older = file == null ? null : next.monitors.extendHistory(files());
         return next;
     }

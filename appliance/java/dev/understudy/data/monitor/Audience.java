@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * The monitors of one database on one I/O loop. Those that are up to date share the audience's place in the history, so a commit costs nothing for the
@@ -21,10 +20,11 @@ public final class Audience {
     private final Monitors monitors;
     private final Threads threads;
     private final Subscriptions subscriptions = new Subscriptions();
+    private final Broadcast broadcast = new Broadcast(subscriptions);
     private final Set<Monitor> members = new LinkedHashSet<>();
     /** The members that have a place of their own. They are woken for every commit. */
     private final Set<Monitor> behind = new LinkedHashSet<>();
-    private List<Monitor> due = new ArrayList<>();
+    private final List<Monitor> due = new ArrayList<>();
     /** Null without members, so that it keeps no history in memory. */
     private Commit place;
     private boolean isEncoding;
@@ -61,7 +61,7 @@ public final class Audience {
         Commit from = place;
         if (from == null || from == head || isEncoding) {
             return head;
-        } else if (broadcast(subscriptions, from, head, SHARED_LIMIT_ROWS, (subscriber, update) -> deliver(subscriber, from, update))) {
+        } else if (broadcast.run(from, head, allowedBytes(), SHARED_LIMIT_ROWS, (subscriber, update) -> deliver(subscriber, from, update))) {
             place = head;
         } else if (members.size() > FEW_MEMBERS) {
             encodeElsewhere(from, head);
@@ -72,9 +72,9 @@ public final class Audience {
         return head;
     }
 
-    /** Thread-safe for subscriptions that the caller owns. */
-    private boolean broadcast(Subscriptions recipients, Commit from, Commit to, long limitRows, BiConsumer<Subscriptions.Subscriber, Update> consumer) {
-        return new Broadcast(recipients, monitors.budget().freeBytes() / 2 / threads.loopCount(), limitRows).run(from, to, consumer);
+    /** How much memory a broadcast may take. Thread-safe. */
+    private long allowedBytes() {
+        return monitors.budget().freeBytes() / 2 / threads.loopCount();
     }
 
     /** The other thread gets a copy of the subscriptions, because members come, go and change their conditions meanwhile. */
@@ -89,7 +89,7 @@ public final class Audience {
         threads.offLoop(() -> {
             boolean isDone = false;
             try {
-                isDone = broadcast(copy, from, to, Long.MAX_VALUE, (subscriber, update) -> updates.put(subscriber.view, update));
+                isDone = new Broadcast(copy).run(from, to, allowedBytes(), Long.MAX_VALUE, (subscriber, update) -> updates.put(subscriber.view, update));
             } finally {
                 Map<SharedView, Update> made = isDone ? updates : Map.of();
                 threads.onLoop(() -> encoded(from, to, made));
@@ -132,8 +132,11 @@ public final class Audience {
     public List<Runnable> takeDue() {
         advance();
         due.addAll(behind);
-        List<Runnable> actions = due.stream().map(Monitor::waker).toList();
-        due = new ArrayList<>();
+        List<Runnable> actions = new ArrayList<>(due.size());
+        for (int i = 0; i < due.size(); i++) {
+            actions.add(due.get(i).waker());
+        }
+        due.clear();
         return actions;
     }
 

@@ -26,6 +26,8 @@ final class Subscriptions {
         final Set<Monitor> monitors = LinkedHashSet.newLinkedHashSet(1);
         /** What the running {@link Broadcast} has for it, or null. */
         Broadcast.Draft draft;
+        /** Which versions of the rows that the broadcast is encoding it sees. */
+        int seen;
 
         Subscriber(SharedView view) {
             this.view = view;
@@ -91,9 +93,12 @@ final class Subscriptions {
         return subscribers.isEmpty();
     }
 
-    /** Call it before {@link #groups} of the table. */
+    /** Call it before {@link #addGroups} of the table. */
     boolean isWatched(TableSchema table) {
-        return !tables.computeIfAbsent(table, this::index).isEmpty();
+        if (!tables.containsKey(table)) {
+            tables.put(table, index(table));
+        }
+        return !tables.get(table).isEmpty();
     }
 
     private Map<KeyExtractor, Map<Datum, Group>> index(TableSchema table) {
@@ -102,9 +107,8 @@ final class Subscriptions {
         return extractors;
     }
 
-    /** The groups whose clause holds for a row. Those without a condition are included for a missing row too, which keeps their rows in one text. */
-    List<Group> groups(TableSchema table, Row row) {
-        List<Group> found = new ArrayList<>(2);
+    /** Adds the groups whose clause holds for a row. Those without a condition count for a missing row too, which keeps their rows in one text. */
+    void addGroups(TableSchema table, Row row, List<Group> found) {
         tables.get(table).forEach((extractor, groups) -> {
             if (extractor.keyCount(row) > groups.size()) {
                 groups.forEach((key, group) -> {
@@ -121,6 +125,5 @@ final class Subscriptions {
                 });
             }
         });
-        return found;
     }
 }

@@ -19,6 +19,7 @@ public final class Update {
     private static final byte[] NOTHING = {'{', '}'};
 
     private final List<byte[]> pieces;
+    private final long sizeBytes;
     private final SharedMemory memory;
     private final Dump dump;
     private final long historyStartBytes;
@@ -29,7 +30,12 @@ public final class Update {
     }
 
     private Update(List<byte[]> pieces, SharedMemory memory, Dump dump, long historyStartBytes, UuidAtom lastId) {
+        long bytes = 0;
+        for (int i = 0; i < pieces.size(); i++) {
+            bytes += pieces.get(i).length;
+        }
         this.pieces = pieces;
+        this.sizeBytes = bytes;
         this.memory = memory;
         this.dump = dump;
         this.historyStartBytes = historyStartBytes;
@@ -81,11 +87,7 @@ public final class Update {
 
     /** The length of the pieces. */
     public long sizeBytes() {
-        long bytes = 0;
-        for (byte[] piece : pieces) {
-            bytes += piece.length;
-        }
-        return bytes;
+        return sizeBytes;
     }
 
     /** Charges a client for the shared text or the snapshots that this keeps in memory. Run the result when it is sent. */

@@ -63,6 +63,15 @@ class AudienceTest {
     }
 
     @Test
+    void differentViewsThatSeeTheSameRowsShareOneUpdate() {
+        Monitor one = watch(1);
+        Monitor other = watch(2);
+        db.commit(now -> now.insert("T", 1, "a", "-1"));
+        audience.advance();
+        assertSame(one.flush(audience.place()).pieces(), other.flush(audience.place()).pieces());
+    }
+
+    @Test
     void aClientWithoutUpdatesGetsTheCurrentIdNowAndThen() {
         Monitor monitor = watch(1);
         Commit unseen = db.commit(now -> now.insert("T", 1, "a", "2"));

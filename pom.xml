@@ -22,9 +22,10 @@
     <!-- docs/testing.md describes the tags. -->
     <excludedGroups>long,soak,release</excludedGroups>
     <!-- For the programs that tests start. Most end within seconds, before compiling would pay.
-         The Serial collector saves a tenth of a start, and so does not relocating the archive. -->
+         The Serial collector saves a tenth of a start, and so does not relocating the archive.
+         The tests choose the number of I/O loops, so that they mean the same on every machine. -->
     <server.jvm.options>
-      -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
+      -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -Dunderstudy.ioLoops=1
     </server.jvm.options>
     <!-- For the JVMs of the tests. Only long tests gain from the optimizing compiler. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>

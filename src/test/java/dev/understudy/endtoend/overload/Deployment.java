@@ -49,6 +49,7 @@ final class Deployment implements AfterEachCallback {
     private Path directory;
     private int heapMib;
     private int electionTimerMs = ELECTION_TIMER_MS;
+    private String loopsOption = "";
 
     enum Kind { STANDALONE, ARCHIVING, PAIR, UNEQUAL_PAIR, FORWARDING_PAIR, PAIR_WITH_WITNESS, CLUSTER, RELAY }
 
@@ -59,6 +60,11 @@ final class Deployment implements AfterEachCallback {
     /** Keeps a cluster's first leader. Call before {@link #start}. */
     void preventElections() {
         electionTimerMs = NO_ELECTION_TIMER_MS;
+    }
+
+    /** Call before {@link #start}. */
+    void setIoLoops(int count) {
+        loopsOption = " -Dunderstudy.ioLoops=" + count;
     }
 
     /** Starts servers with copies of a database, and waits until all serve it. */
@@ -103,7 +109,7 @@ final class Deployment implements AfterEachCallback {
     private void add(String name, String... arguments) {
         Endpoint port = new Endpoint.Tcp(Ports.free());
         servers.add(ServerProcess.plan(ServerKind.OURS, directory).name(name).listen(port).options(List.of(arguments))
-                .jvmOptions("-Xms32m -Xmx" + heapMib + "m").start());
+                .jvmOptions("-Xms32m -Xmx" + heapMib + "m" + loopsOption).start());
         ports.put(servers.getLast(), port);
     }
 

@@ -48,6 +48,7 @@ class OverloadCasesTest {
     Path directory;
 
     private ServerProcess start(Deployment.Kind kind, int flows, int heapMib) throws IOException {
+        deployment.setIoLoops(4);
         deployment.start(kind, directory, Flows.create(directory, flows, 0), heapMib);
         return deployment.leader();
     }

@@ -27,7 +27,7 @@ final class WireFixture implements AutoCloseable {
 
     WireFixture(Path directory, WireLimits limits) {
         this.directory = directory;
-        this.loops = new IoLoops(2, limits);
+        this.loops = new IoLoops(4, limits);
         this.tls = new Tls(loops.background());
         this.log = directory.resolve("test.log");
         Vlog vlog = Vlog.system();

@@ -38,7 +38,7 @@ class AdministrationTest {
 
     @Test
     void databasesComeAndGo() {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             Path file = server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient aware = server.connect(); JsonRpcClient unaware = server.connect()) {
                 aware.call("set_db_change_aware", Json.of("[true]")).expectResult();
@@ -100,7 +100,7 @@ class AdministrationTest {
 
     @Test
     void reconnectClosesAllSessionsAndOnlyThem() {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient aware = server.connect(); JsonRpcClient unaware = server.connect()) {
                 aware.call("set_db_change_aware", Json.of("[true]")).expectResult();

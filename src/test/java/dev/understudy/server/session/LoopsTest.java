@@ -124,7 +124,7 @@ class LoopsTest {
     void replicasOfAllLoopsEndEqual() throws Exception {
         long seed = Seed.of(LoopsTest.class);
         String replay = Seed.replay(LoopsTest.class, seed);
-        try (TestServer server = TestServer.start(directory, 2); ExecutorService threads = Executors.newCachedThreadPool()) {
+        try (TestServer server = TestServer.start(directory, 4); ExecutorService threads = Executors.newCachedThreadPool()) {
             server.serve("T", TestServer.SCHEMA);
             List<Future<Replica>> replicas = new ArrayList<>();
             List<Future<?>> writers = new ArrayList<>();
@@ -153,7 +153,7 @@ class LoopsTest {
 
     @Test
     void lockNotificationsComeAfterTheReplyTheyFollow() throws Exception {
-        try (TestServer server = TestServer.start(directory, 2); ExecutorService threads = Executors.newCachedThreadPool()) {
+        try (TestServer server = TestServer.start(directory, 4); ExecutorService threads = Executors.newCachedThreadPool()) {
             List<Future<?>> clients = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
                 clients.add(threads.submit(() -> lockAndSteal(server)));

@@ -61,7 +61,7 @@ class RemotesTest {
     }
 
     private TestServer serve(TlsNames tls) {
-        TestServer server = TestServer.start(directory, tls, 2);
+        TestServer server = TestServer.start(directory, tls, 4);
         server.serve("C", REMOTE_SCHEMA);
         return server;
     }

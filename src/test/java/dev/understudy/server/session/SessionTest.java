@@ -67,7 +67,7 @@ class SessionTest {
 
     @Test
     void aTransactionIsToldToItsOwnMonitorsFirst() {
-        for (int loops = 1; loops <= 2; loops++) {
+        for (int loops : List.of(1, 4)) {
             try (TestServer server = TestServer.start(directory, loops)) {
                 server.serve("T" + loops, TestServer.SCHEMA);
                 try (JsonRpcClient client = server.connect()) {
@@ -84,7 +84,7 @@ class SessionTest {
 
     @Test
     void aTransactionThatWaitedIsToldFirstThoughAMonitorBeginsOrChanges() {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient client = server.connect(); JsonRpcClient other = server.connect()) {
                 fill(other, LARGE_ROWS);
@@ -107,7 +107,7 @@ class SessionTest {
 
     @Test
     void clientsThatGoDuringADumpLeaveNothingBehind() throws IOException {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient steady = server.connect()) {
                 fill(steady, LARGE_ROWS);
@@ -135,7 +135,7 @@ class SessionTest {
 
     @Test
     void aDatabaseIsRemovedWhileItsContentsAreSent() throws IOException {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             Path file = server.serve("T", TestServer.SCHEMA);
             try (UnreadSocket aware = UnreadSocket.connect(server.socket());
                     JsonRpcClient unaware = server.connect(); JsonRpcClient other = server.connect()) {
@@ -171,7 +171,7 @@ class SessionTest {
 
     @Test
     void aDatabaseIsConvertedUnderItsClients() {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient aware = server.connect(); JsonRpcClient unaware = server.connect(); JsonRpcClient converter = server.connect();
                     JsonRpcClient reading = server.connect()) {
@@ -205,7 +205,7 @@ class SessionTest {
 
     @Test
     void ofTwoConversionsAtOnceOneWinsAndBothAreAnswered() {
-        try (TestServer server = TestServer.start(directory, 2)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient one = server.connect(); JsonRpcClient two = server.connect()) {
                 fill(one, LARGE_ROWS);
@@ -225,7 +225,7 @@ class SessionTest {
 
     @Test
     void aClientThatDoesNotReadIsToldTheSumOfWhatHappened() {
-        try (TestServer server = TestServer.start(directory, 1)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient writer = server.connect(); UnreadSocket slow = UnreadSocket.connect(server.socket())) {
                 slow.send("{\"id\":1,\"method\":\"monitor\",\"params\":[\"T\",\"m\",{\"a\":{}}]}");
@@ -247,7 +247,7 @@ class SessionTest {
 
     @Test
     void eachOfManyMonitorsGetsItsOwnRowsBeforeTheReply() {
-        try (TestServer server = TestServer.start(directory, 1)) {
+        try (TestServer server = TestServer.start(directory, 4)) {
             server.serve("T", TestServer.SCHEMA);
             try (JsonRpcClient client = server.connect()) {
                 for (int k = 0; k < 200; k++) {

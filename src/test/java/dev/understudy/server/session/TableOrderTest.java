@@ -36,7 +36,7 @@ class TableOrderTest {
 
     @BeforeEach
     void start() {
-        server = TestServer.start(directory, 1);
+        server = TestServer.start(directory, 4);
         server.serve("T", SCHEMA);
         client = server.connect();
     }

@@ -4,16 +4,9 @@ import dev.understudy.base.memory.Use;
 import dev.understudy.base.replay.Tape;
 import dev.understudy.net.socket.NettyProperties;
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoEventLoop;
-import io.netty.channel.IoEventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
-import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,6 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The threads that do all network I/O of the process, with what its connections share: limits, counts, and a few background threads
@@ -29,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class IoLoops implements AutoCloseable {
     private static final int BACKGROUND_THREADS = 2;
     private static final int BACKGROUND_IDLE_SECONDS = 10;
-    /** How long a loop runs tasks before it looks at its sockets again. Netty's default is a second. */
-    private static final int TASKS_LIMIT_MS = 1;
+    /** Each loop matches and encodes every commit for its own clients, so more loops gain little. */
+    private static final int LIMIT_LOOPS = 8;
 
     static {
         NettyProperties.set();
@@ -38,9 +32,10 @@ public final class IoLoops implements AutoCloseable {
 
     private final WireLimits limits;
     private final Tape tape;
-    private final IoEventLoopGroup group;
-    private final IoLoop[] loops;
-    private final AtomicInteger next = new AtomicInteger();
+    private final LoopGroup clients;
+    /** The same as the clients' while there is a recording to make or to replay. */
+    private final LoopGroup replication;
+    private final List<IoLoop> loops;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong unixConnections = new AtomicLong();
     private ThreadPoolExecutor background;
@@ -54,7 +49,7 @@ public final class IoLoops implements AutoCloseable {
     /**
      * Starts loops.
      *
-     * @param count how many; each is a daemon thread named {@code io-N}
+     * @param count how many for clients; each is a daemon thread named {@code io-N}
      */
     public IoLoops(int count, WireLimits limits) {
         this(count, limits, Tape.NONE);
@@ -63,27 +58,23 @@ public final class IoLoops implements AutoCloseable {
     /**
      * Starts loops.
      *
-     * @param wanted how many, unless there is a recording to make or to replay: then it is one, so that things happen one after the other
+     * @param wanted how many for clients, unless there is a recording to make or to replay: then it is one, so that things happen one after the other
      */
     public IoLoops(int wanted, WireLimits limits, Tape tape) {
-        int count = tape.isLive() ? wanted : 1;
         this.limits = limits;
         this.tape = tape;
-        this.group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("io", true), EpollIoHandler.newFactory()) {
-            @Override
-            protected IoEventLoop newChild(Executor executor, IoHandlerFactory handlers, Object... arguments) {
-                return new SingleThreadIoEventLoop(this, executor, handlers, Integer.MAX_VALUE, RejectedExecutionHandlers.reject(), TASKS_LIMIT_MS);
-            }
-        };
-        this.loops = new IoLoop[count];
-        Iterator<io.netty.util.concurrent.EventExecutor> executors = group.iterator();
-        for (int i = 0; i < count; i++) {
-            loops[i] = new IoLoop((EventLoop) executors.next());
-        }
+        this.clients = new LoopGroup(tape.isLive() ? wanted : 1, "io");
+        this.replication = tape.isLive() ? new LoopGroup(1, "io-replication") : clients;
+        this.loops = Stream.concat(clients.all().stream(), replication.all().stream()).toList();
         if (!tape.isLive()) {
-            SingleThreadEventExecutor only = (SingleThreadEventExecutor) loops[0].eventLoop();
+            SingleThreadEventExecutor only = (SingleThreadEventExecutor) clients.first().eventLoop();
             tape.attach(only, only::pendingTasks);
         }
+    }
+
+    /** How many loops serve clients on a machine. The other half of its cores is for handshakes, downloads, the writers and the collector. */
+    public static int countFor(int cores) {
+        return Math.clamp(cores / 2, 1, LIMIT_LOOPS);
     }
 
     public WireLimits limits() {
@@ -95,19 +86,19 @@ public final class IoLoops implements AutoCloseable {
         return tape;
     }
 
-    /** One of the loops, as something that runs tasks. */
+    /** One of the clients' loops, as something that runs tasks. */
     public Executor executor() {
-        return loops[0].eventLoop();
+        return clients.first().eventLoop();
     }
 
-    /** A new executor on that loop, with the guarantees of {@link OrderedTasks}. */
+    /** A new executor on the loop of replication, with the guarantees of {@link OrderedTasks}. */
     public Executor newOrderedExecutor() {
-        return new OrderedTasks(loops[0]);
+        return new OrderedTasks(replication.first());
     }
 
-    /** The loop for a new connection, in turn. */
+    /** The loop for a new client, in turn. */
     IoLoop nextLoop() {
-        return loops[Math.floorMod(next.getAndIncrement(), loops.length)];
+        return clients.next();
     }
 
     IoLoop loopOf(EventLoop eventLoop) {
@@ -129,8 +120,13 @@ public final class IoLoops implements AutoCloseable {
         return false;
     }
 
-    IoEventLoopGroup group() {
-        return group;
+    LoopGroup clients() {
+        return clients;
+    }
+
+    /** The one loop that carries the connections between servers, and no client's. */
+    LoopGroup replication() {
+        return replication;
     }
 
     /** How many accepted connections are open. */
@@ -208,6 +204,8 @@ public final class IoLoops implements AutoCloseable {
         if (threads != null) {
             threads.shutdownNow();
         }
-        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        for (LoopGroup group : List.of(replication, clients)) {
+            group.netty().shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        }
     }
 }

@@ -16,6 +16,7 @@ import dev.understudy.net.socket.SystemErrors;
 import dev.understudy.net.socket.UnixAddress;
 import dev.understudy.net.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -53,6 +54,7 @@ public final class Listener implements AutoCloseable {
     private static final RateLimit REFUSED_LIMIT = new RateLimit(5, 5);
 
     private final IoLoops loops;
+    private final LoopGroup group;
     private final Remote remote;
     private final Tls tls;
     private final ConnectionAcceptor acceptor;
@@ -77,6 +79,7 @@ public final class Listener implements AutoCloseable {
             throw new IllegalArgumentException(remote.text() + " is not a listening remote; use ptcp:, pssl: or punix:");
         }
         this.loops = loops;
+        this.group = isForOne ? loops.replication() : loops.clients();
         this.remote = remote;
         this.options = options;
         this.tls = tls;
@@ -92,7 +95,7 @@ public final class Listener implements AutoCloseable {
         return open(new Listener(loops, remote, options, tls, acceptor, false));
     }
 
-    /** Listens as {@link #open} does, for one partner: each connection has the remote's own name, like one that this server has made. */
+    /** Listens as {@link #open} does, for one source. Its connections have the remote's name and the loop of replication, like those that this server makes. */
     public static Listener openForOne(IoLoops loops, Remote remote, RemoteOptions options, Tls tls, ConnectionAcceptor acceptor) {
         return open(new Listener(loops, remote, options, tls, acceptor, true));
     }
@@ -241,7 +244,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private ServerBootstrap bootstrap() {
-        return new ServerBootstrap().group(loops.group()).handler(new Accepting()).childHandler(new Opening())
+        return new ServerBootstrap().group(group.netty()).handler(new Accepting()).childHandler(new Opening())
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new AcceptBatches());
     }
 
@@ -341,7 +344,7 @@ public final class Listener implements AutoCloseable {
     private final class Accepting extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            channel.pipeline().addLast(new Admission(), new AcceptQueue(remote.transport() == Transport.TLS, this::hasMemory, loops::release));
+            channel.pipeline().addLast(new Admission(), new AcceptQueue(group, remote.transport() == Transport.TLS, this::hasMemory, loops::release));
         }
 
         /** A connection takes its memory only when it starts, so the check at its admission is not enough. */
@@ -442,6 +445,17 @@ public final class Listener implements AutoCloseable {
         @Override
         public ConnectionHandler opened(Connection connection) {
             return acceptor.onConnected(connection);
+        }
+
+        @Override
+        public boolean move(Connection connection, ByteBuf unread) {
+            Handover.start(connection, unread, loops.replication().first(), channel -> connection(channel, connection.name()), successor -> {
+                connections.remove(connection);
+                if (successor != null && closed) {
+                    successor.close(CloseReason.local("remote deconfigured"));
+                }
+            });
+            return true;
         }
 
         @Override

@@ -39,7 +39,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         this.connection = connection;
         this.tls = tls;
         this.engine = session.engine();
-        this.handler = new TlsHandler(session, loops.handshakes().executor(connection::isClosed), connection::owesReplies,
+        // After a handover the connection is closed, but its socket may still need a calculation, such as for new keys.
+        this.handler = new TlsHandler(session, loops.handshakes().executor(() -> !connection.channel().isOpen()), connection::owesReplies,
                 () -> connection.close(CloseReason.local("certificate revoked")));
     }
 
@@ -58,20 +59,17 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         connection.account().add(Use.CONNECTIONS, Connection.TLS_BYTES);
         connection.setReading(false);
         connection.channel().pipeline().addLast(new EarlyEnd(connection));
-        loops.background().execute(() -> {
-            TlsContext now = tls.current();
-            connection.execute(() -> {
-                if (connection.isClosed()) {
-                    return;
-                }
-                if (now == null) {
-                    connection.close(new CloseReason(CloseReason.Kind.FAILURE, "Protocol not available"));
-                } else {
-                    new TlsHandshake(loops, connection, now, maker.apply(now.engines())).start();
-                    connection.setReading(true);
-                }
-            });
-        });
+        tls.withCurrent(loops.background(), now -> connection.execute(() -> {
+            if (connection.isClosed()) {
+                return;
+            }
+            if (now == null) {
+                connection.close(new CloseReason(CloseReason.Kind.FAILURE, "Protocol not available"));
+            } else {
+                new TlsHandshake(loops, connection, now, maker.apply(now.engines())).start();
+                connection.setReading(true);
+            }
+        }));
     }
 
     private void start() {

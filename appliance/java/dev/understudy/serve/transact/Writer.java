@@ -1,6 +1,7 @@
 package dev.understudy.serve.transact;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,6 +28,9 @@ public final class Writer {
     static final int BATCH_LIMIT_TASKS = 256;
     /** A batch takes no task of a client that would probably end after this time, because its replies would wait for that. */
     static final long BATCH_LIMIT_NS = 2_000_000;
+
+    /** A batch that has waited this long for its loop moves to the thread when a task comes from elsewhere. A busy loop then holds up only its own clients. */
+    static final long LOOP_WAIT_LIMIT_NS = 50_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
 
@@ -74,11 +78,16 @@ public final class Writer {
         }
     }
 
+    /** A batch in the queue of a loop. It runs there unless it has moved meanwhile. */
+    private record Offer(Executor loop, long sinceNs) {}
+
     // Guarded by this.
     private final ArrayDeque<Task> own = new ArrayDeque<>();
     private final FairQueue<Task> ofClients = new FairQueue<>();
     private FairQueue.Lane<Task> lane;
     private boolean isAwake;
+    /** The next batch, while it waits for a loop; else null. */
+    private Offer offer;
 
     private final LongSupplier clockNs;
     private final Executor thread;
@@ -87,6 +96,8 @@ public final class Writer {
     private BooleanSupplier isEveryTaskLong = () -> false;
     /** Who may work on the database now. Not volatile: a thread sees itself here only as long as it is so. */
     private Thread running = Thread.currentThread();
+    /** Completes at the end of the last batch that has asserted a lock. */
+    private volatile CompletableFuture<Void> asserted = CompletableFuture.completedFuture(null);
 
     /** @param thread where long tasks run */
     Writer(Executor thread, LongSupplier clockNs) {
@@ -108,6 +119,18 @@ public final class Writer {
     /** Keeps all tasks off the I/O loops while a condition holds, which is tested on the writer. Call when {@link #endBatches} may be called. */
     void avoidLoopsWhile(BooleanSupplier condition) {
         isEveryTaskLong = condition;
+    }
+
+    /** Call on the writer before a transaction checks that its client holds a lock. */
+    void noteAssert() {
+        if (asserted.isDone()) {
+            asserted = new CompletableFuture<>();
+        }
+    }
+
+    /** As {@link Execution#assertedWrites}. */
+    CompletableFuture<Void> assertedWrites() {
+        return asserted;
     }
 
     /** Where somebody brings a short task who may do a little of the work of others, but not all of it: he runs the first batch, and a thread the rest. */
@@ -143,7 +166,25 @@ public final class Writer {
         if (add(task)) {
             boolean onThread = loop == null || task.isLong();
             runNext(onThread ? thread : loop, onThread, false);
+        } else if (withdrawOverdueOffer(loop)) {
+            runNext(thread, true, false);
         }
+    }
+
+    private synchronized boolean withdrawOverdueOffer(Executor caller) {
+        return offer != null && offer.loop() != caller && clockNs.getAsLong() - offer.sinceNs() > LOOP_WAIT_LIMIT_NS && claim(offer);
+    }
+
+    private synchronized Offer offerTo(Executor loop) {
+        offer = new Offer(loop, clockNs.getAsLong());
+        return offer;
+    }
+
+    /** Returns true for the one caller that may run or move the batch. */
+    private synchronized boolean claim(Offer offered) {
+        boolean isOpen = offer == offered;
+        offer = isOpen ? null : offer;
+        return isOpen;
     }
 
     /** Returns whether the writer was idle. */
@@ -203,17 +244,26 @@ public final class Writer {
 
     /** @param yields whether an I/O loop looks at its sockets first, as it does before a scheduled task */
     private void runNext(Executor where, boolean mayTakeLong, boolean yields) {
+        if (where == thread) {
+            thread.execute(() -> runBatch(thread, mayTakeLong));
+            return;
+        }
+        Offer offered = offerTo(where);
+        Runnable batch = () -> {
+            if (claim(offered)) {
+                runBatch(where, mayTakeLong);
+            }
+        };
         try {
             if (yields && where instanceof ScheduledExecutorService loop) {
-                loop.schedule(() -> runBatch(where, mayTakeLong), 0, TimeUnit.NANOSECONDS);
+                loop.schedule(batch, 0, TimeUnit.NANOSECONDS);
             } else {
-                where.execute(() -> runBatch(where, mayTakeLong));
+                where.execute(batch);
             }
         } catch (RejectedExecutionException stopped) {
-            if (where == thread) {
-                throw stopped;
+            if (claim(offered)) {
+                runNext(thread, true, false);
             }
-            runNext(thread, true, false);
         }
     }
 
@@ -238,6 +288,7 @@ public final class Writer {
             }
         }
         guarded(endOfBatch);
+        asserted.complete(null);
         running = null;
         if (staysAwake()) {
             // A busy loop gives a batch only one turn among thousands of tasks.

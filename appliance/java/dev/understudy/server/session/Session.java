@@ -21,8 +21,10 @@ import dev.understudy.serve.access.Right;
 import dev.understudy.serve.readiness.Demand;
 import dev.understudy.serve.readiness.RemoteProbe;
 import dev.understudy.serve.role.ServerId;
+import dev.understudy.serve.transact.FairExecutor;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Watcher;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -51,7 +53,7 @@ final class Session implements ConnectionHandler, Watcher {
     private final SessionLocks locks;
     private final SessionMonitors monitors;
     private final SessionTransactions transactions;
-    private final ReplyOrder order = new ReplyOrder();
+    private final ReplyOrder order;
     private final SessionOutput output;
     private volatile boolean databaseChangeAware;
     private volatile boolean isBackup;
@@ -73,9 +75,10 @@ final class Session implements ConnectionHandler, Watcher {
         this.connection = connection;
         this.remote = remote;
         this.principal = principal;
-        this.locks = new SessionLocks(this, connection, all.means().locks(), all.means().databases(), all.lockQuotas());
         this.output = new SessionOutput(this, connection, all.means().encoders());
         this.monitors = new SessionMonitors(this, output, connection, all);
+        this.order = new ReplyOrder(monitors.lockEvents()::isPending);
+        this.locks = new SessionLocks(this, connection, monitors.lockEvents(), all);
         this.transactions = new SessionTransactions(this, order, output, connection, locks, monitors);
         connection.account().setClient(true);
     }
@@ -111,6 +114,16 @@ final class Session implements ConnectionHandler, Watcher {
     @Override
     public Executor loop() {
         return connection.loopExecutor();
+    }
+
+    @Override
+    public Executor nextPass() {
+        return connection.nextPassExecutor();
+    }
+
+    @Override
+    public FairExecutor workers() {
+        return all.means().encoders();
     }
 
     /** Whether the client said that it can live with databases that come, go or change. Any thread may call. */
@@ -210,6 +223,7 @@ final class Session implements ConnectionHandler, Watcher {
         if (!principal.may(Right.READ)) {
             Refusals.dismiss(this, connection, request);
         } else if (request != null) {
+            monitors.catchUp();
             inTurn(() -> Refusals.answer(this, connection, request), true);
         } else {
             LOG.debug("{}: received unexpected notification", name());
@@ -219,7 +233,10 @@ final class Session implements ConnectionHandler, Watcher {
     private void onRequest(JsonRpcMessage request) {
         if (request.method().equals("transact")) {
             transact(request);
-        } else if (request.method().equals("unlock") && transactions.forwarded().precede(request)) {
+            return;
+        }
+        monitors.catchUp();
+        if (request.method().equals("unlock") && transactions.forwarded().precede(request)) {
             transactions.forwarded().hold(() -> {
                 inTurn(request);
                 transactions.leaveIfDone();
@@ -254,6 +271,7 @@ final class Session implements ConnectionHandler, Watcher {
                 inTurn(() -> transact(request), true);
             }
         } catch (OvsdbException e) {
+            monitors.catchUp();
             inTurn(() -> refuse(request, e), true);
         }
     }
@@ -434,6 +452,11 @@ final class Session implements ConnectionHandler, Watcher {
         monitors.flushUnlessBusy();
     }
 
+    /** As {@link SessionMonitors#catchUp}. */
+    void catchUp() {
+        monitors.catchUp();
+    }
+
     /** Sends a notification with one string as its parameter. */
     void sendNotification(String method, String parameter) {
         output.send(out -> {
@@ -493,8 +516,14 @@ final class Session implements ConnectionHandler, Watcher {
     }
 
     @Override
+    public boolean isFromServer(ByteBuffer firstBytes) {
+        return PeerConnection.beginsWithHello(firstBytes) && principal.may(PeerMethod.HELLO);
+    }
+
+    @Override
     public void onEcho(Connection from, Runnable reply) {
         if (principal.may("echo")) {
+            monitors.catchUpForEcho();
             inTurn(reply, false);
         } else {
             Refusals.dismiss(this, connection, null);
@@ -503,6 +532,7 @@ final class Session implements ConnectionHandler, Watcher {
 
     @Override
     public void onInputEnd(Connection from) {
+        monitors.catchUp();
         transactions.endInput();
     }
 

@@ -6,6 +6,7 @@ import dev.understudy.net.group.Health;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.health.HealthFacts.DeafRemote;
 import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.FollowerStatus;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.Remedy;
@@ -488,7 +489,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
         // ---- a recorder ----
 
         boolean recorder(HealthFacts.Recorder recorder) {
-            storage(recorder.storage(), Remedy.NONE);
+            storage(recorder.storage(), Epoch.NONE.active(), Remedy.NONE);
             String obstacle = recorder.obstacle();
             if (obstacle != null) {
                 Remedy retries = Remedy.of("the recorder keeps retrying, and records what it misses as one net change");

@@ -7,6 +7,7 @@ import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.Provenance;
 import dev.understudy.data.json.JsonReader;
+import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.monitor.History;
 import dev.understudy.data.monitor.HistorySnapshot;
 import dev.understudy.data.monitor.Monitor;
@@ -50,7 +51,7 @@ class DeliveryRoundsTest {
 
     private void commit(int batches) {
         for (int i = 0; i < batches; i++) {
-            history.append(UuidAtom.of(1, history.head().sequence() + 1), Changes.NONE, true, Provenance.NONE);
+            history.append(UuidAtom.of(1, history.head().sequence() + 1), ChangeDigest.of(Changes.NONE), true, true, Provenance.NONE);
             rounds.changed();
         }
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.data.engine.Provenance;
+import dev.understudy.data.monitor.ChangeDigest;
 import dev.understudy.data.schema.TableSchema;
 import dev.understudy.data.value.Datum;
 import dev.understudy.data.value.IntegerAtom;
@@ -74,8 +75,8 @@ class MergedUpdatesTest {
                 .toArray(Datum[]::new);
         ServiceModel.Edit insert = (_, transaction) -> transaction.insert(table, UuidAtom.of(1, key), columns);
         Execution execution = database.model().execution();
-        CompletableFuture.runAsync(() -> database.history().append(UuidAtom.of(2, key), insert.commit(execution.transactor().database()), true,
-                Provenance.NONE), execution::executeLong).join();
+        CompletableFuture.runAsync(() -> database.history().append(UuidAtom.of(2, key), ChangeDigest.of(insert.commit(execution.transactor().database())),
+                true, true, Provenance.NONE), execution::executeLong).join();
     }
 
     private static String insert(int key) {

@@ -55,7 +55,11 @@ final class ArchiveFiles {
     }
 
     Path path(long number, Kind kind) {
-        return directory.resolve(String.format(Locale.ROOT, "%010d%s", number, kind.ending));
+        return directory.resolve(name(number, kind));
+    }
+
+    static String name(long number, Kind kind) {
+        return String.format(Locale.ROOT, "%010d%s", number, kind.ending);
     }
 
     /** The numbers of the files of each kind. */

@@ -70,8 +70,14 @@ public final class RemoteTarget implements BackupTarget {
         return end != null && (file.equals(end) || switch (file.kind()) {
             case SNAPSHOT -> file.number() <= end.number();
             case CLOSED -> file.number() < end.number();
-            case OPEN -> false;
+            case OPEN -> isOnlyCopy(file, end.number());
         });
+    }
+
+    /** Whether an earlier open segment is all that remains of its transactions, because the archive's closed file was damaged or missing. */
+    private boolean isOnlyCopy(RemoteFile open, long lastNumber) {
+        String closed = ArchiveFiles.name(open.number(), ArchiveFiles.Kind.CLOSED);
+        return open.isWhole() && open.number() < lastNumber && !files.containsKey(closed) && added.stream().noneMatch(file -> file.endsWith(closed));
     }
 
     private List<String> names(Predicate<RemoteFile> wanted) {
@@ -109,14 +115,16 @@ public final class RemoteTarget implements BackupTarget {
     @Override
     public boolean has(Path file, boolean isVital) throws IOException {
         RemoteFile copy = files.get(file.getFileName().toString());
-        if (copy != null && counts(copy) && copy.sizeBytes() != Files.size(file)) {
-            throw new ArchiveException(place.resolve(copy.name()) + " differs from the archive's file; if it is damaged, remove it and back up again");
-        }
-        return copy != null && counts(copy);
+        return copy != null && counts(copy) && copy.sizeBytes() == Files.size(file);
     }
 
+    /** Only now is the archive's file known to be intact. Before, the advice could cost the last good copy. */
     @Override
     public void add(Path file) {
+        RemoteFile copy = files.get(file.getFileName().toString());
+        if (copy != null && counts(copy)) {
+            throw new ArchiveException(place.resolve(copy.name()) + " differs from the archive's file; if it is damaged, remove it and back up again");
+        }
         added.add(file.toAbsolutePath());
     }
 
@@ -133,7 +141,7 @@ public final class RemoteTarget implements BackupTarget {
         byte[] bytes = Arrays.copyOf(open.file(), open.lengthBytes());
         Path file = Files.write(new ArchiveFiles(rclone.newDirectory()).path(open.segment().number(), ArchiveFiles.Kind.OPEN), bytes);
         String name = file.getFileName().toString();
-        List<String> obsolete = new ArrayList<>(names(each -> each.isOpen() && !each.name().equals(name)));
+        List<String> obsolete = new ArrayList<>(names(each -> each.isOpen() && !each.name().equals(name) && !isOnlyCopy(each, open.segment().number())));
         boolean isUnchanged = end != null && Files.mismatch(file, endCopy) < 0;
         if (!isUnchanged) {
             obsolete.add(RemoteFile.spareName(name, bytes.length));

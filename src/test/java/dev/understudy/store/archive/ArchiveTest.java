@@ -2,6 +2,7 @@ package dev.understudy.store.archive;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -323,6 +324,34 @@ class ArchiveTest {
             assertTrue(assertThrows(ArchiveException.class, () -> ArchiveBackup.run(earlier, rclone, REMOTE, true)).getMessage().contains("this one lacks"));
             assertRestores(storage, ids.size() - 1);
         }
+    }
+
+    @Test
+    void damageToTheArchiveCostsTheRemoteNoGoodCopy(@TempDir Path storage, @TempDir Path scratch) throws IOException {
+        Path open;
+        try (ArchiveWriter writer = new ArchiveWriter(directory, AMPLE, () -> nowMs, () -> nowMs)) {
+            writer.begin(Segment.Start.FIRST, UuidAtom.ZERO, nowMs, SCHEMA, rows(), Pace.full());
+            appendMore(writer, 2);
+            ArchiveBackup.run(directory, storage, false);
+            open = files(".open").getLast().getFileName();
+            appendMore(writer, 8);
+        }
+        byte[] goodCopy = Files.readAllBytes(storage.resolve(open));
+        Path closed = directory.resolve(open.toString().replace(".open", ".segment"));
+        Path snapshot = files(".snapshot.gz").getFirst();
+        Files.move(closed, scratch.resolve("closed"));
+        Files.copy(snapshot, scratch.resolve("snapshot"));
+        Files.write(snapshot, new byte[1]);
+        Rclone rclone = new Rclone(configure(scratch, storage), scratch);
+        String faults = ArchiveBackup.run(directory, rclone, REMOTE, false).faults().toString();
+        assertArrayEquals(goodCopy, Files.readAllBytes(storage.resolve(open)));
+        assertFalse(faults.contains("remove it"), faults);
+
+        Files.move(scratch.resolve("closed"), closed);
+        Files.move(scratch.resolve("snapshot"), snapshot, StandardCopyOption.REPLACE_EXISTING);
+        assertEquals(List.of(), ArchiveBackup.run(directory, rclone, REMOTE, false).faults());
+        assertEquals(Set.of(directory.toFile().list()), Set.of(storage.toFile().list()));
+        assertRestores(storage, ids.size() - 1);
     }
 
     private static void flip(Path file) throws IOException {

@@ -22,6 +22,8 @@ public class Rclone {
     /** Remotes that wrap each other may form a loop. */
     private static final int WRAPPERS_LIMIT = 10;
     private static final Pattern LOG_PREFIX = Pattern.compile("(?m)^\\d{4}/\\d\\d/\\d\\d \\d\\d:\\d\\d:\\d\\d (?:[A-Z]+ ?: )?");
+    /** The user and the query of a URL. They can be credentials, and a failure appears in the server's status. */
+    private static final Pattern URL_SECRETS = Pattern.compile("(://)(?:[^\\s\"/]*@)?([^\\s\"?]*)(?:\\?[^\\s\"]*)?");
 
     private final ObjectMapper json = new ObjectMapper();
     private final Path configuration;
@@ -95,7 +97,7 @@ public class Rclone {
         if (outcome.status != 0) {
             String[] messages = LOG_PREFIX.split(new String(Files.readAllBytes(scratch.resolve("log")), StandardCharsets.UTF_8));
             String last = messages.length == 0 ? "" : messages[messages.length - 1].strip().replaceAll("\\s+", " ");
-            throw new IOException("rclone: " + (last.isEmpty() ? "exit status " + outcome.status : last));
+            throw new IOException("rclone: " + (last.isEmpty() ? "exit status " + outcome.status : URL_SECRETS.matcher(last).replaceAll("$1$2")));
         }
         return outcome.output;
     }

@@ -354,6 +354,15 @@ class ArchiveTest {
         assertRestores(storage, ids.size() - 1);
     }
 
+    /** The message goes into the status, which needs no token. */
+    @Test
+    void aFailureOfRcloneShowsNoCredentials(@TempDir Path scratch) throws IOException {
+        Path configuration = Files.writeString(scratch.resolve("rclone.conf"), "[r]\ntype = webdav\nurl = none://SECRET:SECRET@127.0.0.1/dav?sig=SECRET\n");
+        String message = assertThrows(ArchiveException.class, () -> RemoteTarget.download(new Rclone(configuration, scratch), new BackupPlace("r:x")))
+                .getMessage();
+        assertTrue(message.contains("none://127.0.0.1/dav") && !message.contains("SECRET"), message);
+    }
+
     private static void flip(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 15] ^= 1;

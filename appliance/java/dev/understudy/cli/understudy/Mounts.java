@@ -23,9 +23,9 @@ final class Mounts {
         return mount;
     }
 
-    /** Whether a mount point is that of the system or of an archive, or a second mount of the same file system. */
+    /** Whether a mount point is that of the system, of its temporary files or of an archive, or a second mount of the same file system. */
     static boolean isOwn(Path mount, Path archive) throws IOException {
-        for (Path own : List.of(Path.of("/"), Path.of("/var"), archive)) {
+        for (Path own : List.of(Path.of("/"), Path.of("/var"), Path.of("/tmp"), Path.of("/run"), Path.of("/dev/shm"), archive)) {
             if (device(of(own)).equals(device(mount))) {
                 return true;
             }

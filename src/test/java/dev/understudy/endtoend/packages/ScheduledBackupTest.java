@@ -85,6 +85,8 @@ class ScheduledBackupTest {
                 serve
                 refused "on this host's own disk" timer
                 status 'degraded: the last backup of the archive failed'
+                mount -t tmpfs temporary /dev/shm
+                refused "on this host's own disk" env UNDERSTUDY_TIMER_DIRECTORY=/dev/shm/nb understudy backup
                 mount -t tmpfs storage mnt
                 timer
                 status '^ok$'

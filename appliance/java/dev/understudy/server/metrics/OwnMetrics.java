@@ -28,12 +28,14 @@ final class OwnMetrics {
         this.server = server;
     }
 
-    /** @param mayBrowse whether the reader may know how many rows the tables have */
+    /** @param mayBrowse whether the reader may know about rows. The counters of a table give away its size too */
     void add(Scrape to, boolean mayBrowse) {
         Observation observation = server.observation();
         for (ObservedDatabase database : observation.databases()) {
             add(database, to);
-            observation.tables(database.name()).forEach(table -> add(database.name(), table, mayBrowse, to));
+            if (mayBrowse) {
+                observation.tables(database.name()).forEach(table -> add(database.name(), table, to));
+            }
             to.add("understudy_disk_wait_seconds", observation.diskWaitMs(database.name()) / 1e3, DATABASE, database.name());
         }
         for (CopyStatus copy : CopyStatus.all(server)) {
@@ -84,7 +86,7 @@ final class OwnMetrics {
     }
 
     /** Idle tables are reported too. Otherwise Prometheus would miss the first write to each. */
-    private static void add(String database, ObservedTable table, boolean mayBrowse, Scrape to) {
+    private static void add(String database, ObservedTable table, Scrape to) {
         TableVolume volume = table.volume();
         to.add("understudy_table_writes_total", volume.writes(), DATABASE, database, TABLE, table.name());
         to.add("understudy_table_inserted_rows_total", volume.inserted(), DATABASE, database, TABLE, table.name());
@@ -92,9 +94,7 @@ final class OwnMetrics {
         to.add("understudy_table_deleted_rows_total", volume.deleted(), DATABASE, database, TABLE, table.name());
         to.add("understudy_table_added_bytes_total", volume.addedBytes(), DATABASE, database, TABLE, table.name());
         to.add("understudy_table_removed_bytes_total", volume.removedBytes(), DATABASE, database, TABLE, table.name());
-        if (mayBrowse) {
-            to.add("understudy_table_rows", table.rows(), DATABASE, database, TABLE, table.name());
-        }
+        to.add("understudy_table_rows", table.rows(), DATABASE, database, TABLE, table.name());
     }
 
     private static void add(ObservedQueue queue, String database, Scrape to) {

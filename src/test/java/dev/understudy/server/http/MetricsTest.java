@@ -45,8 +45,7 @@ class MetricsTest {
                 assertEquals("1 1 2", value(told, "understudy_monitor_resumed_total") + " " + value(told, "understudy_monitor_forgotten_total") + " "
                         + value(told, "understudy_monitor_dumps_total"));
                 assertFalse(told.contains("ovn_db_e2e_timestamp"), "contents need authorization");
-                assertTrue(told.contains("understudy_table_inserted_rows_total{database=\"T\",table=\"a\"} 10.0"), told);
-                assertFalse(told.contains("understudy_table_rows"), "the number of rows needs authorization");
+                assertFalse(told.contains("understudy_table_"), "figures about rows need authorization");
             }
         }
     }

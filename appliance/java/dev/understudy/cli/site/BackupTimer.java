@@ -6,6 +6,21 @@ import java.util.List;
 
 /** Plans the systemd timer that backs up one database's archive. */
 record BackupTimer(Surroundings surroundings, String name) {
+    /** Refuses the plan if the timer is enabled. A site file that says nothing about backups must not end them. */
+    void requireDisabled(Plan plan) {
+        if (isEnabled()) {
+            plan.refuse(name, timer() + " makes backups, but the site file has no key backup; name their place there, or write 'backup: none' to stop them");
+        }
+    }
+
+    private String timer() {
+        return "understudy-backup@" + name + ".timer";
+    }
+
+    private boolean isEnabled() {
+        return surroundings.host().succeeds("systemctl", "is-enabled", "--quiet", timer());
+    }
+
     /** @param resource null unless Pacemaker runs the server */
     void plan(Plan plan, boolean isWanted, PacemakerResource resource) {
         Host host = surroundings.host();
@@ -22,8 +37,8 @@ record BackupTimer(Surroundings surroundings, String name) {
                 host.run("systemctl", "daemon-reload");
             });
         }
-        String timer = "understudy-backup@" + name + ".timer";
-        boolean isEnabled = host.succeeds("systemctl", "is-enabled", "--quiet", timer);
+        String timer = timer();
+        boolean isEnabled = isEnabled();
         if (isWanted && !(isEnabled && host.succeeds("systemctl", "is-active", "--quiet", timer))) {
             plan.add(name, "enable " + timer, () -> host.run("systemctl", "enable", "--now", "--quiet", timer));
         } else if (!isWanted && isEnabled) {

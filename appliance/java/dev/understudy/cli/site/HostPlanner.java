@@ -104,7 +104,12 @@ final class HostPlanner {
             } else {
                 new InstancePlanner(surroundings, plan, options).plan(givenAway);
             }
-            new BackupTimer(surroundings, resource.name()).plan(plan, options.hasBackup(), isUnderPacemaker() ? resource : null);
+            BackupTimer timer = new BackupTimer(surroundings, resource.name());
+            if (site.backup() == null) {
+                timer.requireDisabled(plan);
+            } else {
+                timer.plan(plan, options.hasBackup(), isUnderPacemaker() ? resource : null);
+            }
         }
         return plan;
     }

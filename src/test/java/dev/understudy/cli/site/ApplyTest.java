@@ -253,6 +253,15 @@ class ApplyTest {
     }
 
     @Test
+    void backupsEndOnlyIfTheFileSaysSo() throws IOException {
+        apply(WITNESS);
+        host.run("systemctl", "enable", "understudy-backup@ovn-sb.timer");
+        assertRefused(WITNESS, "the site file has no key backup");
+        apply(WITNESS + "backup: none\n");
+        assertEquals(List.of("disable understudy-backup@ovn-sb.timer"), host.commands);
+    }
+
+    @Test
     void leavingKeepsTheData() throws IOException {
         apply(WITNESS + BACKUP);
         int contents = files().get(database);

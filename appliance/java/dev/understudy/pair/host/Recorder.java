@@ -17,8 +17,11 @@ import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.disk.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,6 +45,8 @@ final class Recorder implements Copies, Copies.Source, AutoCloseable {
     private final Supplier<String> obstacle;
     /** What serves a file that has never had the source's contents; or null. */
     private final ServedDatabase blank;
+    /** Those that have held the source's contents. A converted copy has not, until the download that follows has ended. */
+    private final Set<ServedDatabase> confirmed = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private final ScheduledFuture<?> saving;
     private final AtomicBoolean isSaveQueued = new AtomicBoolean();
     /** Changed on the writer. */
@@ -64,7 +69,10 @@ final class Recorder implements Copies, Copies.Source, AutoCloseable {
         this.obstacle = obstacle;
         this.file = SmallFile.beside(host.path(), SourceMark.ENDING, new LocalDisk());
         this.blank = host.file().position().index() == 0 ? host.served() : null;
-        this.mark = blank != null ? new SourceMark(UuidAtom.ZERO, UuidAtom.ZERO, SourceCheck.Seen.NOTHING) : SourceMark.find(file, host.file());
+        this.mark = blank != null ? SourceMark.provisional(SourceCheck.Seen.NOTHING) : SourceMark.find(file, host.file());
+        if (!mark.isProvisional()) {
+            confirmed.add(host.served());
+        }
         this.saving = timer.scheduleWithFixedDelay(() -> {
             if (isSaveQueued.compareAndSet(false, true)) {
                 background.execute(this::save);
@@ -97,6 +105,7 @@ final class Recorder implements Copies, Copies.Source, AutoCloseable {
     /** The file holds the source's contents up to this transaction. Call on the writer. */
     void reached(UuidAtom id) {
         mark = new SourceMark(host.file().position().id(), id, seen());
+        confirmed.add(host.served());
     }
 
     /** The source may report its index after the transaction, so that is read again. */
@@ -123,9 +132,13 @@ final class Recorder implements Copies, Copies.Source, AutoCloseable {
         return file.path().toAbsolutePath();
     }
 
-    @Override
-    public boolean isBlank(ServedDatabase database) {
+    boolean isBlank(ServedDatabase database) {
         return database == blank;
+    }
+
+    @Override
+    public boolean isProvisional(ServedDatabase database) {
+        return !confirmed.contains(database);
     }
 
     @Override

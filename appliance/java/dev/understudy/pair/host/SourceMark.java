@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /**
  * How far a recorder has come at its source. The file {@code DATABASE.source} holds it as one line of four words.
  *
- * @param position the id of the copy's own position
+ * @param position the id of the copy's own position; zero if the source may never have had the copy's contents
  * @param id the source's last transaction at that position; zero if it is unknown
  */
 record SourceMark(UuidAtom position, UuidAtom id, SourceCheck.Seen seen) {
@@ -27,8 +27,17 @@ record SourceMark(UuidAtom position, UuidAtom id, SourceCheck.Seen seen) {
     private static final String UUID = "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})";
     private static final Pattern LINE = Pattern.compile(UUID + " " + UUID + " (\\S+) (\\d{1,18})\n");
 
+    static SourceMark provisional(SourceCheck.Seen seen) {
+        return new SourceMark(UuidAtom.ZERO, UuidAtom.ZERO, seen);
+    }
+
+    boolean isProvisional() {
+        return position.equals(UuidAtom.ZERO);
+    }
+
     /**
-     * The mark at the end of a database file that was just opened. After a crash, its last record may be newer than the saved mark.
+     * The mark at the end of a database file that was just opened. After a crash, its last record may be newer than the saved mark. If that record is no
+     * transaction, it may be a conversion whose download did not end.
      *
      * @throws OvsdbException if the saved mark cannot be read
      */
@@ -47,7 +56,10 @@ record SourceMark(UuidAtom position, UuidAtom id, SourceCheck.Seen seen) {
             return new SourceMark(position, UuidAtom.parse(line.group(2)), seen);
         }
         List<HistoryEntry> history = file.history();
-        Provenance.Source last = history.isEmpty() ? null : history.getLast().provenance().source();
+        if (history.isEmpty()) {
+            return provisional(seen);
+        }
+        Provenance.Source last = history.getLast().provenance().source();
         return last == null ? new SourceMark(position, UuidAtom.ZERO, seen)
                 : new SourceMark(position, last.id(), new SourceCheck.Seen(seen.clusterId(), Math.max(seen.index(), last.index())));
     }

@@ -343,7 +343,10 @@ public final class Archiver implements AutoCloseable {
     /** Returns false if it has to be tried again. */
     private boolean archive(Source source) throws IOException {
         ServedDatabase database = source.database();
-        if (!database.model().hasContents() || copies.isBlank(database)) {
+        if (!database.model().hasContents()) {
+            return true;
+        } else if (copies.isProvisional(database)) {
+            isLinked = false;
             return true;
         }
         HistoryCursor.Steps steps = source.cursor().peek(database.history().head());

@@ -40,7 +40,22 @@ record Moments(Archive archive, TimeText times, String lag) {
 
     /** The point after all that a text includes. */
     Point after(String text) {
-        return id(text) == null ? chronology().resolve(times.parse(text), lag) : text.endsWith(BEFORE) ? before(text) : archive.find(id(text)).after();
+        if (id(text) == null) {
+            return chronology().resolve(times.parse(text), lag);
+        }
+        ArchivedTransaction transaction = archive.find(id(text));
+        return text.endsWith(BEFORE) ? stateBefore(transaction) : transaction.after();
+    }
+
+    /** A net change after a conversion may include transactions from before it. The last state that the source is known to have had is the unconverted one. */
+    private Point stateBefore(ArchivedTransaction transaction) {
+        Point point = transaction.before();
+        if (!transaction.provenance().isNetChange() || point.count() > 0 || archive.segments().get(point.segment()).start() != Segment.Start.CONVERSION) {
+            return point;
+        } else if (point.segment() == 0) {
+            throw new ArchiveException("the state before transaction " + transaction.id() + " is no longer in the archive; give a later id or time");
+        }
+        return new Point(point.segment() - 1, archive.segments().get(point.segment() - 1).count());
     }
 
     /** The same, but "now" is the archive's end, however old that is. */

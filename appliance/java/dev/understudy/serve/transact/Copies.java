@@ -25,8 +25,8 @@ public interface Copies {
         return null;
     }
 
-    /** Whether these contents only stand in until the first download, and are no state that the database ever had. */
-    default boolean isBlank(ServedDatabase database) {
+    /** Whether these contents only stand in until a download has ended, so that the database may never have had them. */
+    default boolean isProvisional(ServedDatabase database) {
         return false;
     }
 

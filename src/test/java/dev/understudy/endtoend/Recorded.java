@@ -86,17 +86,13 @@ record Recorded(ServerProcess server, Path file) implements AutoCloseable {
      */
     int requireStatesOf(Path source) throws IOException {
         ask("verify");
-        Path directory = file.resolveSibling(file.getFileName() + ".archive");
-        Archive archive = Archive.open(directory);
+        Archive archive = Archive.open(archive());
         List<String> ids = IntStream.range(0, archive.segments().size()).boxed().flatMap(archive::transactions).map(ArchivedTransaction::id).toList();
         List<String> records = records(source);
         boolean isClustered = records.getFirst().startsWith("OVSDB CLUSTER");
         int count = 1;
         for (String id : Stream.concat(Stream.of(ids.getFirst() + "^"), ids.stream()).toList()) {
-            Path restored = file.resolveSibling("restored.db");
-            Files.deleteIfExists(restored);
-            Timeline.of(directory).restore(new Request(Request.Kind.RESTORE, List.of("--to=" + id)), restored);
-            Set<String> rows = rows(restored);
+            Set<String> rows = rows(restore(id));
             boolean hasId = isClustered && !id.endsWith("^");
             while (hasId ? !field(records.get(count - 1), "eid").replace("-", "").startsWith(id) : !rows.equals(rows(records.subList(0, count)))) {
                 assertTrue(++count <= records.size(), "the source never had the state of " + id);
@@ -104,6 +100,18 @@ record Recorded(ServerProcess server, Path file) implements AutoCloseable {
             assertEquals(rows(records.subList(0, count)), rows, id);
         }
         return ids.size();
+    }
+
+    private Path archive() {
+        return file.resolveSibling(file.getFileName() + ".archive");
+    }
+
+    /** Returns a file with a state of the archive. The next call replaces it. */
+    Path restore(String moment) throws IOException {
+        Path restored = file.resolveSibling("restored.db");
+        Files.deleteIfExists(restored);
+        Timeline.of(archive()).restore(new Request(Request.Kind.RESTORE, List.of("--to=" + moment)), restored);
+        return restored;
     }
 
     /** Of a cluster's file, the header and the entries that no later leader has replaced. */

@@ -138,6 +138,43 @@ class RecorderTest {
         assertEquals(List.of("web"), names());
     }
 
+    /** The source never had the old rows under the new schema, which is what the recorder holds until its download has ended. */
+    @Test
+    void aConvertedCopyIsNoStateToRestore() throws IOException {
+        Endpoint.Tcp port = new Endpoint.Tcp(Ports.free());
+        source = source().listen(port).start();
+        Path file = directory.resolve("recorded.db");
+        try (Tap tap = new Tap(new InetSocketAddress("127.0.0.1", port.port()))) {
+            recorder = Recorded.start(file, tap.remote());
+            recorder.awaitStatus(": ok");
+            record(add("web", ""));
+            recorder.server().stop();
+            write(add("missed", ""));
+            Path next = Files.writeString(directory.resolve("next.ovsschema"), SCHEMA.replace("1.0.0", "2.0.0"));
+            Program.of(ServerKind.PEER.client(), "convert", source.remote(), next.toString()).output();
+
+            tap.forge("\"missed\"", "12345678");
+            for (int start = 0; start < 2; start++) {
+                recorder = Recorded.start(file, tap.remote());
+                recorder.awaitStatus("cannot load the source's contents");
+                recorder.server().stop();
+                assertEquals("2.0.0", version(file));
+                assertEquals("1.0.0", version(recorder.restore("now")));
+            }
+        }
+        recorder = Recorded.start(file, source.remote());
+        String id = recorder.idOf("net change");
+        assertEquals("1.0.0", version(recorder.restore(id + "^")));
+        assertEquals("2.0.0", version(recorder.restore(id)));
+        assertFalse(recorder.ask("log").contains("lacks the transactions"));
+        assertTrue(recorder.ask("restore", "--to=" + id + "^", "--yes").contains("is committed as"));
+        assertEquals(List.of("web"), names());
+    }
+
+    private static String version(Path file) {
+        return Program.of(ServerKind.PEER.tool(), "db-version", file.toString()).output().strip();
+    }
+
     /** The tap hides a write from the recorder, as if it had come just after the last rehearsal. */
     @Test
     void anUndoCommitsOnlyOnTheStateThatItWasPlannedFor() {

@@ -58,7 +58,7 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
             }
             HistoryCursor.Step step = steps.list().get(next);
             if (step.provenance() != null) {
-                writer.append(step.id(), id(archivedId(step), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
+                writer.append(step.id(), id(isTaken(step) ? step.id() : archivedId(step), step.provenance()), step.provenance(), RowDelta.of(step.changes()));
             } else if (step.id().equals(step.parent()) && step.changes().isPersistent()) {
                 // A fresh copy has corrected the contents.
                 begin(next + 1, Segment.Start.GAP);
@@ -75,6 +75,19 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
     /** A recorder's transactions keep the ids of its source. */
     static UuidAtom archivedId(HistoryCursor.Step step) {
         return step.provenance() == null || step.provenance().source() == null ? step.id() : step.provenance().source().id();
+    }
+
+    /** A source that was restored from an older file is at a transaction that the archive has. The net change that leads there keeps an id of its own. */
+    private boolean isTaken(HistoryCursor.Step step) throws IOException {
+        if (step.provenance().source() == null || !step.provenance().isNetChange()) {
+            return false;
+        }
+        try {
+            writer.read(Reservation.unlimited()).find(TransactionId.of(archivedId(step)));
+            return true;
+        } catch (ArchiveException unknown) {
+            return false;
+        }
     }
 
     /** A rollback leads to an earlier position, whose id is taken. */
@@ -118,7 +131,10 @@ record Continuation(ArchiveWriter writer, HistoryCursor.Steps steps, DatabaseSna
     private int firstUnknown(Archive archive, int from) {
         List<HistoryCursor.Step> list = steps.list();
         Map<String, Integer> following = new HashMap<>();
-        IntStream.range(from, list.size()).forEach(step -> following.put(TransactionId.of(archivedId(list.get(step))), step + 1));
+        for (int step = from; step < list.size(); step++) {
+            following.putIfAbsent(TransactionId.of(archivedId(list.get(step))), step + 1);
+            following.put(TransactionId.of(list.get(step).id()), step + 1);
+        }
         int[] first = {from};
         int[] searched = {0};
         archive.scan(archive.start(), archive.end(), true, null, Archive.tolerating(_ -> { }, (transaction, _) -> {

@@ -138,6 +138,28 @@ class RecorderTest {
         assertEquals(List.of("web"), names());
     }
 
+    @Test
+    void aReturnToAnEarlierTransactionGetsAnIdOfItsOwn() throws IOException {
+        Path member = directory.resolve("member.db");
+        Path schema = Files.writeString(directory.resolve("member.ovsschema"), SCHEMA);
+        Program.of(ServerKind.PEER.tool(), "create-cluster", member.toString(), schema.toString(), "unix:" + directory.resolve("raft")).output();
+        source = ServerProcess.plan(ServerKind.PEER, directory).name("source").database(member).start();
+        recorder = Recorded.start(directory.resolve("recorded.db"), source.remote());
+        recorder.awaitStatus(": ok");
+        String first = record(add("first", ""));
+        byte[] older = Files.readAllBytes(member);
+        record(add("second", ""));
+        recorder.server().stop();
+        source.stop();
+        Files.write(member, older);
+        Files.delete(directory.resolve("recorded.db.source"));
+        source.start();
+        recorder.server().start();
+        String back = recorder.idOf("net change");
+        assertTrue(recorder.ask("show", first).contains("inserted Logical_Switch first"));
+        assertTrue(recorder.ask("show", back).contains("deleted Logical_Switch second"));
+    }
+
     /** The source never had the old rows under the new schema, which is what the recorder holds until its download has ended. */
     @Test
     void aConvertedCopyIsNoStateToRestore() throws IOException {

@@ -78,7 +78,8 @@ final class PairingOverview {
             DatabaseStatus status = known != null ? known : new DatabaseStatus(name, apart(host, state), troubled.apply(name), 0, "");
             List<PeerStatus> others = List.copyOf(others(host, status, mayWait));
             boolean isStandalone = known == null && others.isEmpty() && status.roleStatus().isActive() && settings.apply(name).source() == null;
-            all.add(new DatabaseStatus(name, status.roleStatus(), others, status.changedMs(), status.reason(), null, isStandalone));
+            all.add(new DatabaseStatus(name, status.roleStatus(), others, status.changedMs(), status.reason(), null, isStandalone,
+                    settings.apply(name).recorder()));
         });
         return all;
     }

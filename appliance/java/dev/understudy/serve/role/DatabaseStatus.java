@@ -11,12 +11,13 @@ import java.util.List;
  * @param reason why the role changed last; empty when it did not
  * @param member how this server is called in the cluster of the database; null when it has none, and this server its usual name
  * @param isStandalone whether no other server has the database, and none is configured
+ * @param isRecorder whether this server records it from a source, which never waits for this server
  */
 public record DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason, ServerId member,
-        boolean isStandalone) {
+        boolean isStandalone, boolean isRecorder) {
     /** A database that other servers have too. */
     public DatabaseStatus(String database, RoleStatus roleStatus, List<PeerStatus> peers, long changedMs, String reason, ServerId member) {
-        this(database, roleStatus, peers, changedMs, reason, member, false);
+        this(database, roleStatus, peers, changedMs, reason, member, false, false);
     }
 
     /** A database that has no cluster. */

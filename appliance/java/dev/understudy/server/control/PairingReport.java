@@ -68,12 +68,16 @@ final class PairingReport {
         StringBuilder out = new StringBuilder();
         for (DatabaseStatus status : databases) {
             out.append("database ").append(status.database()).append(": ").append(judgement(status).health().word())
-                    .append(status.isStandalone() ? ", standalone" : ", epoch " + epoch(status.roleStatus().epoch()) + ", policy " + policy(status))
+                    .append(status.isStandalone() ? ", standalone" : status.isRecorder() ? ", recorder"
+                            : ", epoch " + epoch(status.roleStatus().epoch()) + ", policy " + policy(status))
                     .append('\n');
             findings(out, judgement(status));
             out.append(archive(judgement(status).archive()));
             Optional.ofNullable(judgement(status).backup()).ifPresent(backup -> out.append(backup.line()));
             if (status.isStandalone()) {
+                continue;
+            } else if (status.isRecorder() && status.peers().isEmpty()) {
+                out.append("  ").append(PlainText.line(status.roleStatus().state())).append('\n');
                 continue;
             }
             if (status.changedMs() > 0) {
@@ -112,8 +116,8 @@ final class PairingReport {
         rows.add(HEADINGS);
         RoleStatus own = status.roleStatus();
         ServerId self = status.self(server);
-        rows.add(List.of("*" + self, own.role().toString(), yes(own.isInSync(self)), Long.toString(own.last().index()), "-", "-", "-",
-                own.state()));
+        rows.add(List.of("*" + self, own.role().toString(), status.isRecorder() ? "-" : yes(own.isInSync(self)), Long.toString(own.last().index()),
+                "-", "-", "-", own.state()));
         for (PeerStatus peer : status.peers()) {
             FollowerStatus following = peer.following();
             boolean isKnown = peer.inSync() || status.knowsOthers() && !peer.role().equals(PeerStatus.WITNESS);

@@ -100,7 +100,9 @@ class RecorderTest {
 
         Path file = directory.resolve("ovn_northbound.db");
         recorder = Recorded.start(file, "unix:" + socket);
-        recorder.awaitStatus(": ok");
+        recorder.awaitStatus(": ok, recorder");
+        String status = recorder.ask("status");
+        assertTrue(status.contains("\n  recording unix:") && !status.contains("in sync"), status);
         String id = record(on("web", "'delete'"));
         assertTrue(recorder.ask("undo", id).contains("would change 1 row"));
         assertTrue(recorder.refusal("undo", id, "--yes").contains("the source does not let this recorder write"));

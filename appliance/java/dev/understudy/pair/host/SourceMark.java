@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
  * @param position the id of the copy's own position; zero if the source may never have had the copy's contents
  * @param id the source's last transaction at that position; zero if it is unknown
  */
-record SourceMark(UuidAtom position, UuidAtom id, SourceCheck.Seen seen) {
-    static final String ENDING = ".source";
+public record SourceMark(UuidAtom position, UuidAtom id, SourceCheck.Seen seen) {
+    public static final String ENDING = ".source";
 
     private static final String NO_CLUSTER = "-";
     private static final String UUID = "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})";

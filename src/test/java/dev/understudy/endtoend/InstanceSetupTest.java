@@ -72,6 +72,11 @@ class InstanceSetupTest {
         understudy("setup", "copy", "--follow=tcp:db1:6641,tcp:db2:6641").output();
         assertEquals(List.of("--archive", "--follow=tcp:db1:6641,tcp:db2:6641"), options("copy"));
         assertTrue(Files.notExists(directory.resolve("copy.db")));
+
+        Files.createFile(directory.resolve("old.db"));
+        assertTrue(understudy("setup", "old", "--follow=tcp:db1:6641").run().err().contains("a recorder would replace its rows"));
+        Files.createFile(directory.resolve("old.db.source"));
+        understudy("setup", "old", "--follow=tcp:db1:6641").output();
     }
 
     @Test

@@ -39,13 +39,15 @@ final class RecorderHandover {
         }
         isReleased = true;
         target.systemctl("stop", target.unit());
-        TextFiles.write(target.configuration, Stream.concat(lines.stream().filter(line -> !isOfSource(line.strip())),
+        TextFiles.write(target.configuration, Stream.concat(lines.stream().filter(line -> !isOfRecorder(line.strip())),
                 Stream.of("--archive").filter(option -> target.arguments().stream().noneMatch(word -> word.equals(option) || word.startsWith(option + "="))))
                 .toList());
     }
 
-    private static boolean isOfSource(String line) {
-        return line.startsWith(FOLLOW) || line.startsWith("--ssl-server-certificates=") || line.startsWith("--") && !TlsArguments.find(List.of(line)).isEmpty();
+    /** A replica could not be promoted, and the lists of certificates require each other and a key. */
+    static boolean isOfRecorder(String line) {
+        return line.equals("--replica") || Stream.of(FOLLOW, "--ssl-server-certificates=", "--ssl-admin-certificates=").anyMatch(line::startsWith)
+                || line.startsWith("--") && !TlsArguments.find(List.of(line)).isEmpty();
     }
 
     /** Stops the instance after a failure, unless it is still the recorder. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,6 +56,10 @@ class StoredExamplesTest {
     /** Archives have versions of their own. */
     static List<Path> versionsWithArchives() throws IOException {
         return versionsWith("archive.tgz");
+    }
+
+    static List<Path> versionsWithRecorders() throws IOException {
+        return versionsWith("recorder.tgz");
     }
 
     /** Users write these files, so {@code store-examples} makes none. */
@@ -149,6 +154,29 @@ class StoredExamplesTest {
             understudy(target, "verify");
             understudy(target, "backup", "copy");
             understudy("verify", "--archive=copy");
+        }
+    }
+
+    /** Its mark is older than its five transactions. Without the archive, only their records have the source's ids and its last index. */
+    @ParameterizedTest
+    @MethodSource("versionsWithRecorders")
+    void aRecorder(Path version) throws IOException {
+        unpack(version, "recorder");
+        Path file = directory.resolve("recorder/source.db");
+        Path newest = Files.move(file, directory.resolve("newest.db"));
+        Files.move(directory.resolve("recorder/older.db"), file);
+        Files.move(directory.resolve("recorder/theatre.db.archive"), directory.resolve("unused"));
+        List<String> ids = Files.readAllLines(directory.resolve("recorder/ids"));
+        try (ServerProcess source = ServerProcess.plan(ServerKind.PEER, directory).name("source").database(file).start();
+                Recorded recorder = Recorded.start(directory.resolve("recorder/theatre.db"), source.remote())) {
+            recorder.awaitStatus("has stale data");
+            assertEquals(ids.getLast(), recorder.idOf("extra 5"));
+            source.stop();
+            Files.move(newest, file, StandardCopyOption.REPLACE_EXISTING);
+            source.start();
+            recorder.awaitStatus(": ok");
+            recorder.ask("undo", ids.getFirst() + ".." + ids.getLast(), "--yes");
+            assertEquals(Set.of("first"), actors(source));
         }
     }
 

@@ -100,7 +100,9 @@ class RecorderTest {
 
         Path file = directory.resolve("ovn_northbound.db");
         recorder = Recorded.start(file, "unix:" + socket);
-        recorder.awaitStatus(": ok");
+        recorder.awaitStatus(": ok, recorder");
+        String status = recorder.ask("status");
+        assertTrue(status.contains("\n  recording unix:") && !status.contains("in sync"), status);
         String id = record(on("web", "'delete'"));
         assertTrue(recorder.ask("undo", id).contains("would change 1 row"));
         assertTrue(recorder.refusal("undo", id, "--yes").contains("the source does not let this recorder write"));
@@ -136,6 +138,65 @@ class RecorderTest {
         Waiting.until(Recorded.LIMIT, () -> recorder.ask("log").contains("converted to schema version 2.0.0"), recorder.server()::tail);
         assertTrue(recorder.ask("undo", id, "--yes").contains("is committed as"));
         assertEquals(List.of("web"), names());
+    }
+
+    @Test
+    void aReturnToAnEarlierTransactionGetsAnIdOfItsOwn() throws IOException {
+        Path member = directory.resolve("member.db");
+        Path schema = Files.writeString(directory.resolve("member.ovsschema"), SCHEMA);
+        Program.of(ServerKind.PEER.tool(), "create-cluster", member.toString(), schema.toString(), "unix:" + directory.resolve("raft")).output();
+        source = ServerProcess.plan(ServerKind.PEER, directory).name("source").database(member).start();
+        recorder = Recorded.start(directory.resolve("recorded.db"), source.remote());
+        recorder.awaitStatus(": ok");
+        String first = record(add("first", ""));
+        byte[] older = Files.readAllBytes(member);
+        record(add("second", ""));
+        recorder.server().stop();
+        source.stop();
+        Files.write(member, older);
+        Files.delete(directory.resolve("recorded.db.source"));
+        source.start();
+        recorder.server().start();
+        String back = recorder.idOf("net change");
+        assertTrue(recorder.ask("show", first).contains("inserted Logical_Switch first"));
+        assertTrue(recorder.ask("show", back).contains("deleted Logical_Switch second"));
+    }
+
+    /** The source never had the old rows under the new schema, which is what the recorder holds until its download has ended. */
+    @Test
+    void aConvertedCopyIsNoStateToRestore() throws IOException {
+        Endpoint.Tcp port = new Endpoint.Tcp(Ports.free());
+        source = source().listen(port).start();
+        Path file = directory.resolve("recorded.db");
+        try (Tap tap = new Tap(new InetSocketAddress("127.0.0.1", port.port()))) {
+            recorder = Recorded.start(file, tap.remote());
+            recorder.awaitStatus(": ok");
+            record(add("web", ""));
+            recorder.server().stop();
+            write(add("missed", ""));
+            Path next = Files.writeString(directory.resolve("next.ovsschema"), SCHEMA.replace("1.0.0", "2.0.0"));
+            Program.of(ServerKind.PEER.client(), "convert", source.remote(), next.toString()).output();
+
+            tap.forge("\"missed\"", "12345678");
+            for (int start = 0; start < 2; start++) {
+                recorder = Recorded.start(file, tap.remote());
+                recorder.awaitStatus("cannot load the source's contents");
+                recorder.server().stop();
+                assertEquals("2.0.0", version(file));
+                assertEquals("1.0.0", version(recorder.restore("now")));
+            }
+        }
+        recorder = Recorded.start(file, source.remote());
+        String id = recorder.idOf("net change");
+        assertEquals("1.0.0", version(recorder.restore(id + "^")));
+        assertEquals("2.0.0", version(recorder.restore(id)));
+        assertFalse(recorder.ask("log").contains("lacks the transactions"));
+        assertTrue(recorder.ask("restore", "--to=" + id + "^", "--yes").contains("is committed as"));
+        assertEquals(List.of("web"), names());
+    }
+
+    private static String version(Path file) {
+        return Program.of(ServerKind.PEER.tool(), "db-version", file.toString()).output().strip();
     }
 
     /** The tap hides a write from the recorder, as if it had come just after the last rehearsal. */

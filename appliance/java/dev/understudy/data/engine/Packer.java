@@ -34,7 +34,7 @@ final class Packer {
     private boolean isUnpacked;
     private int length;
     private int referenceCount;
-    /** What new values may add. Room for all those of the source is set aside, so that a copied value keeps its form. */
+    /** What new values may add. Room for the copied ones is set aside first, so that they keep their form. */
     private int roomBytes;
     /** What objects for the packed values would add to their payloads. */
     private int savedBytes;
@@ -104,7 +104,10 @@ final class Packer {
 
     private void addAll(Datum[] values, int[] sourceIndexes) {
         length = ENTRY_BYTES * (1 + values.length);
-        roomBytes = Packing.PAYLOADS_LIMIT_BYTES - (source == null ? 0 : Packing.payloadsBytes(sourceBytes));
+        roomBytes = Packing.PAYLOADS_LIMIT_BYTES;
+        for (int i = 0; source != null && i < values.length; i++) {
+            roomBytes -= values[i] != null ? 0 : Packing.payloadBytes(sourceBytes, sourceEntry(sourceBytes, sourceIndexes, i));
+        }
         for (int i = 0; i < values.length; i++) {
             replaced = base == null || sourceIndexes != null ? NO_ENTRY : Packing.entryOf(sourceBytes, i);
             int entry = values[i] != null ? add(values[i]) : copy(sourceEntry(sourceBytes, sourceIndexes, i));

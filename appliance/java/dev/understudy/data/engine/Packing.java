@@ -83,8 +83,18 @@ final class Packing {
         return kind(entry) >= SET;
     }
 
-    static int payloadsBytes(byte[] bytes) {
-        return bytes == UNPACKED ? 0 : bytes.length - ENTRY_BYTES * (1 + count(bytes));
+    /** What a value takes in these bytes beside its entry. */
+    static int payloadBytes(byte[] bytes, int entry) {
+        if (kind(entry) <= REFERENCE || isInBase(entry)) {
+            return 0;
+        } else if (!isCollection(entry)) {
+            return end(bytes, entry) - operand(entry);
+        }
+        int sum = 1;
+        for (int i = 0; i < length(bytes, entry); i++) {
+            sum += ENTRY_BYTES + payloadBytes(bytes, element(bytes, entry, i));
+        }
+        return sum;
     }
 
     /** @param hasLongStrings whether a second copy of the strings would cost more than packing them saves */

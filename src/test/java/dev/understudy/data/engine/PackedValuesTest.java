@@ -146,6 +146,19 @@ class PackedValuesTest {
         assertNull(row.object(2));
     }
 
+    private static Datum[] texts(char letter) {
+        return IntStream.range(0, 45).mapToObj(i -> StringAtom.of(String.valueOf(letter).repeat(20) + i % 10)).toArray(Datum[]::new);
+    }
+
+    /** A full database accepts such a write, so the row must not grow. */
+    @Test
+    void newValuesTakeTheRoomOfThoseThatTheyReplace() {
+        Row row = new Row(UuidAtom.ZERO, 0, texts('a'));
+        Row next = row.with(texts('b'));
+        assertHolds(texts('b'), next);
+        assertEquals(row.footprintBytes(), next.footprintBytes());
+    }
+
     @Test
     void aValueInAnotherFormAddsNoData() {
         StringAtom repeated = StringAtom.of("second value");

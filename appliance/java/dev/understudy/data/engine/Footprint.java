@@ -129,6 +129,21 @@ public final class Footprint {
         return bytes;
     }
 
+    /**
+     * The objects that a new version has for elements which were packed before, as when a set outgrows the packed form. The text of the change does not
+     * show them.
+     *
+     * @param columns null for a column that stays
+     */
+    public static long ofUnpackedElements(Row before, Row after, Datum[] columns) {
+        long bytes = 0;
+        for (int i = 0; i < columns.length; i++) {
+            long grownBytes = columns[i] == null || before.size(i) < 2 ? 0 : after.objectBytes(i) - before.objectBytes(i);
+            bytes += grownBytes <= 0 ? 0 : Math.min(grownBytes, before.get(i).footprintBytes() - before.objectBytes(i));
+        }
+        return bytes;
+    }
+
     /** What the values that a transaction removes would take as objects. Unlike their packed size, that limits the length of their text. */
     public static long ofRemovedValues(Changes changes) {
         DatumVersions.Difference difference = new DatumVersions.Difference();

@@ -503,12 +503,14 @@ public final class TransactRequest {
         }
         for (int i = 0; i < finder.count(); i++) {
             int slot = finder.slot(i);
+            Row before = table.row(slot);
             Datum[] contents = new Datum[table.schema().columns().size()];
             for (Mutation mutation : mutations) {
                 int column = mutation.column().index();
-                contents[column] = apply(mutation, contents[column] != null ? contents[column] : table.row(slot).get(column));
+                contents[column] = apply(mutation, contents[column] != null ? contents[column] : before.get(column));
             }
             modify(table, slot, contents, columns);
+            charge(Footprint.ofUnpackedElements(before, table.row(slot), contents));
         }
         writeCount(finder.count());
     }

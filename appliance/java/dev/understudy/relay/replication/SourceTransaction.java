@@ -2,6 +2,7 @@ package dev.understudy.relay.replication;
 
 import dev.understudy.data.engine.Changes;
 import dev.understudy.data.engine.Database;
+import dev.understudy.data.engine.Footprint;
 import dev.understudy.data.engine.Row;
 import dev.understudy.data.engine.Transaction;
 import dev.understudy.data.schema.ErrorTag;
@@ -18,7 +19,7 @@ public final class SourceTransaction {
     /**
      * Makes all of a change, or nothing of it when an exception is thrown. Called by the writer of the database.
      *
-     * @param copyLimitBytes for the packed values that new versions of rows copy, which the length of the updates does not show
+     * @param copyLimitBytes for the packed values that new versions of rows copy or unpack, which the length of the updates does not show
      * @throws InconsistentException when a row is told to come that is here already, or to change or go that is not
      * @throws OvsdbException when it exceeds the limit, does not fit the schema, or the database after it would not
      * @throws dev.understudy.data.json.JsonException when the text is not of the form
@@ -41,8 +42,10 @@ public final class SourceTransaction {
 
                 @Override
                 public void modify(TableSchema table, UuidAtom uuid, Datum[] columns) {
+                    Row before = database.row(table, uuid);
                     transaction.modify(table, uuid, columns);
-                    copiedBytes += database.row(table, uuid).arrayBytes();
+                    Row after = database.row(table, uuid);
+                    copiedBytes += after.arrayBytes() + Footprint.ofUnpackedElements(before, after, columns);
                     if (copiedBytes > copyLimitBytes) {
                         throw new OvsdbException(ErrorTag.RESOURCES_EXHAUSTED, "the changed rows need more than " + copyLimitBytes + " bytes of memory");
                     }

@@ -122,6 +122,13 @@ class CostTest {
     }
 
     @Test
+    void setsThatOutgrowThePackedFormNeedMemory() {
+        int size = Packing.COLLECTION_LIMIT_ELEMENTS;
+        String groups = list(100, i -> Stage.insert("Group", 1 + i, "'numbers':['set',[" + list(size, n -> "" + (10_000 + i * size + n)) + "]]"));
+        assertExceeds(EffortLimit.ofMemory(70_000), groups, "{'op':'mutate','table':'Group','where':[],'mutations':[['numbers','insert',1]]}");
+    }
+
+    @Test
     void aShortRequestIsLongIfItScansOften() {
         assertIsLong(list(500, i -> Stage.insert("Group", 1 + i, "")), list(20, _ -> "{'op':'delete','table':'Group','where':[['numbers','==',1]]}"));
     }

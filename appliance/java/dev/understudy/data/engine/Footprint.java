@@ -116,8 +116,8 @@ public final class Footprint {
                 addedBytes += after.objectBytes(i);
             }
         }
-        // A value that only takes another form adds no data. A full database must still accept such a write.
-        difference.add(removedBytes, unpacked.addedBytes() > unpacked.removedBytes() ? addedBytes : Math.min(addedBytes, removedBytes), unpacked.atomCount());
+        // A value that only takes another form adds no data, so a full database accepts the write. Counted on both sides, it hastens the next scan.
+        difference.add(unpacked.addedBytes() > unpacked.removedBytes() ? removedBytes : Math.max(addedBytes, removedBytes), addedBytes, unpacked.atomCount());
     }
 
     /** The memory that {@link Row#copyColumns} allocates. */
@@ -140,6 +140,19 @@ public final class Footprint {
         for (int i = 0; i < columns.length; i++) {
             long grownBytes = columns[i] == null || before.size(i) < 2 ? 0 : after.objectBytes(i) - before.objectBytes(i);
             bytes += grownBytes <= 0 ? 0 : Math.min(grownBytes, before.get(i).footprintBytes() - before.objectBytes(i));
+        }
+        return bytes;
+    }
+
+    /** What rows with a base gain in objects. A long string that replaces one in the base adds no data, but it does take more memory. */
+    public static long ofObjectsBesideBases(Changes changes) {
+        long bytes = 0;
+        for (TableChanges table : changes.tables()) {
+            for (RowChange row : table.rows()) {
+                for (int i = 0; row.isModify() && row.after().base() != null && i < row.after().columnCount(); i++) {
+                    bytes += row.changes(i) ? row.after().objectBytes(i) - row.before().objectBytes(i) : 0;
+                }
+            }
         }
         return bytes;
     }

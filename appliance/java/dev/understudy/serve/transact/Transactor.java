@@ -38,6 +38,8 @@ public final class Transactor {
     private static final EffortLimit ON_LOOP = new EffortLimit(4096, 1 << 17, 256, 1 << 20);
     /** Waiting transactions are executed again right after a batch that changes their tables. Those of a client with more than this take turns. */
     private static final int PROMPT_WAITS_LIMIT = 64;
+    /** Replacing long strings can enlarge rows without adding data. This far beyond the data limit, such a write is refused too. */
+    private static final int OVER_LIMIT_PERCENT = 12;
     private static final Logger LOG = LoggerFactory.getLogger("transaction");
     private static final RateLimit FAILED_WRITES = new RateLimit(5, 5);
 
@@ -258,7 +260,9 @@ public final class Transactor {
             return "the transaction deletes or overwrites more than the " + budget.partBytes() + " bytes that can be archived at a time; change fewer rows";
         }
         long roomBytes = budget.dataLimitBytes() - budget.bytes(Use.DATA);
-        boolean isFull = (transaction.isLong() || roomBytes < ON_LOOP.memoryBytes()) && ChangeDigest.of(changes).growthBytes() > Math.max(0, roomBytes);
+        long formBytes = -roomBytes > budget.dataLimitBytes() / 100 * OVER_LIMIT_PERCENT ? Footprint.ofObjectsBesideBases(changes) : 0;
+        boolean isFull = (transaction.isLong() || roomBytes < ON_LOOP.memoryBytes())
+                && ChangeDigest.of(changes).growthBytes() + formBytes > Math.max(0, roomBytes);
         return isFull ? "the databases would exceed their limit of " + budget.dataLimitBytes() + " bytes of memory; delete rows" : null;
     }
 

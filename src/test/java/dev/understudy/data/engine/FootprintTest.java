@@ -189,6 +189,19 @@ class FootprintTest {
         assertTrue(reach(stage) < bytes + ROWS);
     }
 
+    /** The write adds no data, but the size of the changes decides when the database is measured again. */
+    @Test
+    void aStringBesideABaseCountsAsAChangeButNotAsGrowth() throws IllegalAccessException {
+        Stage stage = filled(Shape.MANY_STRINGS);
+        reach(stage);
+        stage.play("{'op':'update','table':'T','where':[['_uuid','==',@1]],'row':{'c0':'" + "y".repeat(110) + "'}}");
+        RowChange row = stage.changes().tables().getFirst().rows().getFirst();
+        DatumVersions.Difference difference = new DatumVersions.Difference();
+        Footprint.add(difference, row.before(), row.after());
+        assertTrue(reach(stage) <= difference.addedBytes());
+        assertEquals(difference.addedBytes(), difference.removedBytes());
+    }
+
     /** The archive holds that text. */
     @ParameterizedTest
     @EnumSource(names = {"FLOW", "REFERENCES", "SETS", "MAPS"})

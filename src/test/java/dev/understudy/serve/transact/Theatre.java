@@ -178,13 +178,17 @@ final class Theatre implements AutoCloseable {
     }
 
     Theatre(boolean alwaysDurable) {
-        this(alwaysDurable, null);
+        this(SCHEMA, alwaysDurable, null);
+    }
+
+    Theatre(String schema) {
+        this(schema, false, null);
     }
 
     /** @param before whom this one succeeds, or null */
-    private Theatre(boolean alwaysDurable, Theatre before) {
+    private Theatre(String schema, boolean alwaysDurable, Theatre before) {
         writer = before == null ? new Writer(thread, () -> 0) : before.writer;
-        Database database = new Database(SchemaReader.read(SCHEMA.getBytes(StandardCharsets.UTF_8)), new RandomUuids());
+        Database database = new Database(SchemaReader.read(schema.getBytes(StandardCharsets.UTF_8)), new RandomUuids());
         Timings timings = new Timings();
         CommitListener listener = new CommitListener() {
             @Override
@@ -209,7 +213,7 @@ final class Theatre implements AutoCloseable {
     /** Has another serve the database instead, as a conversion does, as soon as this is run; then does something with it, before anything else happens. */
     void succeed(Consumer<Theatre> then) {
         model.execution().executeLong(() -> {
-            successor = new Theatre(false, this);
+            successor = new Theatre(SCHEMA, false, this);
             model.execution().succeedBy(successor.model.execution());
             then.accept(successor);
         });

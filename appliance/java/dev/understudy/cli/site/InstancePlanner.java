@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,6 +40,7 @@ final class InstancePlanner {
     private static final Pattern CLUSTER_MEMBER = Pattern.compile("\\s+\\w{4} \\(\\w{4} at ((?:tcp|ssl):[^)]+)\\).*");
     /** Servers that could found at the same moment take turns, in the order of the site file. */
     private static final Duration FOUNDING_TURN = Duration.ofSeconds(3);
+    private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(60);
 
     private final Surroundings surroundings;
     private final Host host;
@@ -277,9 +279,25 @@ final class InstancePlanner {
             for (String address : clusterMembers(host, name, options.schemaName())) {
                 if (!surroundings.isAmong(site, site.servers(), placeOf(address).host())) {
                     surroundings.requireGone(plan, name, placeOf(address));
-                    plan.add(name, "remove " + address + " from the cluster", () -> host.control(name, "cluster/kick", options.schemaName(), address));
+                    plan.add(name, "remove " + address + " from the cluster", () -> kick(address));
                 }
             }
+        }
+    }
+
+    /** Waits until this member has applied the removal, because the next plan would otherwise repeat it. */
+    private void kick(String address) {
+        BooleanSupplier isRemoved = () -> !clusterMembers(host, name, options.schemaName()).contains(address);
+        try {
+            host.control(name, "cluster/kick", options.schemaName(), address);
+        } catch (FatalException e) {
+            // Another host may have removed it meanwhile.
+            if (!isRemoved.getAsBoolean()) {
+                throw e;
+            }
+        }
+        if (!surroundings.await(REMOVAL_LIMIT, isRemoved)) {
+            throw new FatalException(name + ": " + address + " is still a member; check that the other members run, then retry");
         }
     }
 

@@ -222,6 +222,21 @@ class ApplyTest {
     }
 
     @Test
+    void aRemovalThatThisMemberSeesLateIsNoError() throws IOException {
+        apply(CLUSTER);
+        host.clusterMembers.addAll(List.of("ssl:nb1:6644", "ssl:nb2:6644", "ssl:nb3:6644", "ssl:nb4:6644"));
+        host.staleAnswers = 3;
+        apply(CLUSTER);
+        assertEquals(List.of("cluster/kick OVN_Southbound ssl:nb4:6644"), host.commands);
+
+        // Another host is quicker.
+        host.clusterMembers.add("ssl:nb4:6644");
+        host.staleAnswers = 1;
+        apply(CLUSTER);
+        assertEquals(List.of(), host.commands);
+    }
+
+    @Test
     void onlyTheActiveServerMayStayAlone() throws IOException {
         apply(MANUAL);
         host.active = "nb2";

@@ -31,6 +31,9 @@ final class FakeHost implements Host {
     final List<String> commands = new ArrayList<>();
     final Set<String> running = new HashSet<>();
     final List<String> clusterMembers = new ArrayList<>();
+    final Set<String> kicked = new HashSet<>();
+    /** How often the local member still lists a kicked one. */
+    int staleAnswers;
     String active = "nb1";
     int partnerPosition = 7;
     boolean isUnrecorded;
@@ -68,12 +71,16 @@ final class FakeHost implements Host {
         if (command.equals("understudy/status")) {
             return List.of(STATUS.formatted(active, partnerPosition, isUnrecorded ? UNRECORDED : ""));
         } else if (command.equals("cluster/status")) {
+            if (!kicked.isEmpty() && staleAnswers-- <= 0) {
+                clusterMembers.removeAll(kicked);
+            }
             return clusterMembers.stream().map(address -> "    12ab (12ab at " + address + ") (self)").toList();
+        } else if (command.equals("cluster/kick") && !kicked.add(arguments[1])) {
+            throw new FatalException("unknown server");
         } else if (command.equals("understudy/drain") && refusesDrain) {
             throw new FatalException("cannot drain");
         }
         isUnrecorded &= !command.equals("understudy/promote");
-        clusterMembers.removeAll(List.of(arguments));
         commands.add((command + " " + String.join(" ", arguments)).strip());
         return List.of();
     }

@@ -12,6 +12,8 @@ public final class InstanceLines {
     /** Let clients use every server, and find the active one. */
     public static final List<String> FORWARDING = List.of("--pair-model=clustered", "--forward-writes");
     public static final String ACTIVE = "--active";
+    /** The first line of the instance files that {@code apply} owns. */
+    public static final String MARK = "# Written by 'understudy apply', which overwrites any edits. Change the site file instead.";
 
     private InstanceLines() {}
 

@@ -69,6 +69,15 @@ public final class Instances {
         return of(name, InstanceFile.parse(description(name), lines));
     }
 
+    /** Whether {@code understudy apply} has written an instance's file. */
+    public boolean isApplied(String name) {
+        try {
+            return Files.readAllLines(description(name), StandardCharsets.ISO_8859_1).contains(InstanceLines.MARK);
+        } catch (IOException noInstance) {
+            return false;
+        }
+    }
+
     /** Creates or replaces the file of an instance atomically. */
     public void write(String name, List<String> lines) {
         Path file = description(name);

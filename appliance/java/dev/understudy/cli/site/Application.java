@@ -6,6 +6,7 @@ import dev.understudy.cli.site.Host.Contents;
 import dev.understudy.cli.site.Plan.Change;
 import dev.understudy.cli.site.Site.Failover;
 import dev.understudy.cli.site.Site.Part;
+import dev.understudy.net.group.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -92,13 +93,25 @@ final class Application {
             if (absent.isEmpty() && !changes.isEmpty()) {
                 surroundings.await(SETTLE_LIMIT, () -> {
                     ServerStatus now = ServerStatus.of(host, target);
-                    return !now.isStarting() || now.mayResume(planner.name(), options.otherServers());
+                    return !now.isStarting() && unjoined(options).isEmpty() || now.mayResume(planner.name(), options.otherServers());
                 });
             }
             ServerStatus status = ServerStatus.of(host, target);
-            servers.put(database.name(), new Server(status.health(), status.faults(), absent));
+            List<String> unjoined = absent.isEmpty() && status.health().equals(Health.GOOD.word()) ? unjoined(options) : List.of();
+            servers.put(database.name(), unjoined.isEmpty() ? new Server(status.health(), status.faults(), absent) : new Server(Health.DEGRADED.word(),
+                    unjoined.stream().map(other -> other + " has not joined the cluster; for advice, run there: understudy status").toList(), absent));
         }
         return servers;
+    }
+
+    /** The other servers of a cluster that this member does not list. Its health does not depend on them. */
+    private List<String> unjoined(SiteOptions options) {
+        if (options.site().failover() != Failover.CLUSTER || options.site().part(options.host()) != Part.SERVER) {
+            return List.of();
+        }
+        List<String> members = InstancePlanner.clusterMembers(surroundings.host(), options.database().name(), options.schemaName());
+        return options.otherServers().stream().filter(other -> members.stream()
+                .noneMatch(address -> surroundings.isAmong(options.site(), List.of(other), InstancePlanner.placeOf(address).host()))).toList();
     }
 
     /** A member that has yet to find its cluster may answer only its clients. */

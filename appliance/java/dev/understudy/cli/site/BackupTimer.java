@@ -1,6 +1,7 @@
 package dev.understudy.cli.site;
 
 import dev.understudy.cli.TextFiles;
+import dev.understudy.cli.instance.InstanceLines;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -37,7 +38,7 @@ record BackupTimer(Surroundings surroundings, String name) {
 
     /** Pacemaker's server runs as root, and is no instance. */
     private List<String> ofResource(PacemakerResource resource) {
-        return List.of(SiteOptions.MARK, "[Service]", "User=root", "Group=root", "ExecStart=",
+        return List.of(InstanceLines.MARK, "[Service]", "User=root", "Group=root", "ExecStart=",
                 "ExecStart=/usr/lib/understudy/bin/understudy backup --prune --target=" + resource.control());
     }
 }

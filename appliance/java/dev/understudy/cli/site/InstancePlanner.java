@@ -91,7 +91,7 @@ final class InstancePlanner {
         List<String> lines = lines(isManualPair && (isLost ? founds : Files.exists(file) && hasFirstData()));
         Instance wanted = instances.parse(name, lines);
         List<String> oldLines = TextFiles.read(instances.description(name));
-        boolean differs = !wanted.equals(old) || !oldLines.contains(SiteOptions.MARK);
+        boolean differs = !wanted.equals(old) || !instances.isApplied(name);
         boolean restarts = isRunning && (differs || converts || instances.isEdited(name));
         if (differs || !isRunning) {
             surroundings.requireStart(plan, wanted, surroundings.account(), isRunning ? instances.process(name) : 0, givenAway);
@@ -307,7 +307,7 @@ final class InstancePlanner {
                 .map(member -> member.group(1)).toList();
     }
 
-    private static ListenAddress placeOf(String remote) {
+    static ListenAddress placeOf(String remote) {
         return ListenAddress.read(remote.substring(remote.indexOf(':') + 1), 0);
     }
 

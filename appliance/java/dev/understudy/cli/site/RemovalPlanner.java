@@ -45,7 +45,7 @@ record RemovalPlanner(Surroundings surroundings, Plan plan) {
 
     private List<String> ownInstances() {
         Instances instances = surroundings.instances();
-        return instances.names().stream().filter(name -> TextFiles.read(instances.description(name)).contains(SiteOptions.MARK)).toList();
+        return instances.names().stream().filter(instances::isApplied).toList();
     }
 
     private void planHandover(Instance instance) {

@@ -15,9 +15,6 @@ import java.util.stream.Stream;
 
 /** The options that a site gives one host for one database. Lists are sorted, so that reordering the site file restarts nothing. */
 record SiteOptions(Site site, String host, SiteDatabase database) {
-    /** The first line of the instance files that {@code apply} owns. */
-    static final String MARK = "# Written by 'understudy apply', which overwrites any edits. Change the site file instead.";
-
     /**
      * The instance file.
      *
@@ -25,7 +22,7 @@ record SiteOptions(Site site, String host, SiteDatabase database) {
      * @param isActive whether a server of a manual pair may begin as the active one
      */
     List<String> lines(Path votes, boolean isActive) {
-        List<String> lines = new ArrayList<>(List.of(MARK));
+        List<String> lines = new ArrayList<>(List.of(InstanceLines.MARK));
         switch (site.part(host)) {
             case WITNESS -> {
                 lines.add(Instance.WITNESS);

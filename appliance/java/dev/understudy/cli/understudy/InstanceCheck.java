@@ -38,6 +38,7 @@ import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.readiness.ReadinessWatch;
 import dev.understudy.serve.readiness.RemoteProbe;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.store.record.FileKind;
 import dev.understudy.store.record.RecordFile;
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class InstanceCheck implements ReadinessWatch.Plan {
         return report();
     }
 
-    /** Empty unless the file of the running instance has changed, and its next start would fail. */
+    /** Empty unless the file of the running instance has changed, and its next start would fail, or its site's cluster is incomplete. */
     Optional<CheckReport> ofRunning() {
         // A user who may not write the pidfile cannot learn the process.
         long process = instances.isEdited(name) ? instances.process(name) : 0;
@@ -94,7 +95,20 @@ final class InstanceCheck implements ReadinessWatch.Plan {
         findings.removeIf(finding -> finding.health() == Health.GOOD);
         findings.replaceAll(finding -> new Finding(finding.code(), finding.name(), Health.DEGRADED,
                 instances.description(name) + " has changed, and would not work after a restart: " + finding.reason(), finding.remedy()));
+        if (findings.isEmpty() && instances.isApplied(name)) {
+            instances.read(name).databases().forEach(this::checkMembers);
+        }
         return findings.isEmpty() ? Optional.empty() : Optional.of(report());
+    }
+
+    /** To its server, a cluster of one or two is healthy. A site file always asks for more. */
+    private void checkMembers(Path database) {
+        ClusterHeader header = Instance.membership(database);
+        if (header != null && header.origin() instanceof ClusterHeader.Member member && member.servers().size() < FailoverSettings.LEAST_VOTERS) {
+            findings.add(new Finding(FindingCode.MEMBER_JOINING, Health.DEGRADED,
+                    "the cluster has only " + member.servers().size() + " of the " + FailoverSettings.LEAST_VOTERS + " members that a failover needs",
+                    Remedy.of("apply the site file on the other servers; if they do not join, run there", "understudy", "status")));
+        }
     }
 
     /** @param process that of the instance, or 0 if it is stopped */

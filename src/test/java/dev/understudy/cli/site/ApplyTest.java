@@ -222,6 +222,16 @@ class ApplyTest {
     }
 
     @Test
+    void aClusterIsNotHealthyUntilAllServersHaveJoined() throws IOException {
+        answer(Contents.UNJOINED, "nb2", "nb3");
+        host.clusterMembers.addAll(List.of("ssl:nb1:6644", "ssl:nb2:6644"));
+        String output = apply(CLUSTER);
+        assertTrue(output.contains("ovn-sb is degraded\n    nb3 has not joined the cluster"), output);
+        host.clusterMembers.add("ssl:nb3:6644");
+        assertTrue(apply(CLUSTER).contains("ovn-sb is ok\n"));
+    }
+
+    @Test
     void aRemovalThatThisMemberSeesLateIsNoError() throws IOException {
         apply(CLUSTER);
         host.clusterMembers.addAll(List.of("ssl:nb1:6644", "ssl:nb2:6644", "ssl:nb3:6644", "ssl:nb4:6644"));

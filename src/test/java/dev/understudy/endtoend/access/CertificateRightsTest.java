@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -43,6 +44,8 @@ class CertificateRightsTest {
             assertRights(b, "through b");
             assertRights(relay, "through the relay");
             assertLocksAreSeparate(a, b);
+            site.certificates().sign("c");
+            assertOnlyServersManage(a, b);
         }
     }
 
@@ -129,6 +132,33 @@ class CertificateRightsTest {
                 return reply != null && reply.error() == null && reply.result().findValue("error") == null;
             }
         }, () -> certificate + " on " + remote.active() + ": " + transaction);
+    }
+
+    /** Every order needs a ticket, so a peer that cannot get one can give none. */
+    private static void assertOnlyServersManage(Deployment.Host active, Deployment.Host backup) throws IOException {
+        Waiting.until(LIMIT, () -> backup.command("understudy/site", "S").matches("(?s).*\\nS +a +active +(ok|degraded) .*"), backup::status);
+        for (String kind : List.of("OPEN", "REPORT")) {
+            JsonNode call = Json.array().add("S").add(1).add(Json.of("{'manage':{'kind':'%s','database':'S','to':'a'}}".formatted(kind)).toString());
+            try (JsonRpcClient hypervisor = JsonRpcClient.connect(active.role, "hv1")) {
+                assertNotNull(hypervisor.call("understudy.hello", Requests.hello("b", "backup")).error());
+                hypervisor.notify("understudy.call", call);
+                assertNotNull(hypervisor.call("understudy.call", call).error());
+                assertEquals(List.of(), hypervisor.takeNotifications());
+            }
+            assertEquals("", answer(active, "control", call));
+            String answer = answer(active, "c", call);
+            assertTrue(Json.parse(answer).hasNonNull(kind.equals("OPEN") ? "ticket" : "report"), answer);
+        }
+    }
+
+    /** The answer that a peer with a certificate gets; empty if it is refused. */
+    private static String answer(Deployment.Host host, String certificate, JsonNode call) throws IOException {
+        try (JsonRpcClient peer = JsonRpcClient.connect(host.role, certificate)) {
+            peer.call("understudy.hello", Requests.hello("c", "replica")).expectResult();
+            peer.notify("understudy.call", call);
+            return Stream.generate(() -> peer.notification(LIMIT)).filter(message -> message.get("method").asText().equals("understudy.return"))
+                    .findFirst().orElseThrow().at("/params/2").asText();
+        }
     }
 
     private static void assertLocksAreSeparate(Deployment.Host holders, Deployment.Host thiefs) throws IOException {

@@ -46,5 +46,6 @@ class PackageUpgradeTest {
         assertTrue(upgrade.err().contains("needed was NOT restarted, and still runs the previous version: cannot drain: no other healthy server"),
                 upgrade::toString);
         assertTrue(upgrade.err().contains("run: understudy drain -t needed && systemctl restart understudy@needed\n"), upgrade::toString);
+        assertTrue(upgrade.err().contains("as in a cluster of one, restart it without the drain"), upgrade::toString);
     }
 }

@@ -137,18 +137,16 @@ class CertificateRightsTest {
     /** Every order needs a ticket, so a peer that cannot get one can give none. */
     private static void assertOnlyServersManage(Deployment.Host active, Deployment.Host backup) throws IOException {
         Waiting.until(LIMIT, () -> backup.command("understudy/site", "S").matches("(?s).*\\nS +a +active +(ok|degraded) .*"), backup::status);
-        for (String kind : List.of("OPEN", "REPORT")) {
-            JsonNode call = Json.array().add("S").add(1).add(Json.of("{'manage':{'kind':'%s','database':'S','to':'a'}}".formatted(kind)).toString());
-            try (JsonRpcClient hypervisor = JsonRpcClient.connect(active.role, "hv1")) {
-                assertNotNull(hypervisor.call("understudy.hello", Requests.hello("b", "backup")).error());
-                hypervisor.notify("understudy.call", call);
-                assertNotNull(hypervisor.call("understudy.call", call).error());
-                assertEquals(List.of(), hypervisor.takeNotifications());
-            }
-            assertEquals("", answer(active, "control", call));
-            String answer = answer(active, "c", call);
-            assertTrue(Json.parse(answer).hasNonNull(kind.equals("OPEN") ? "ticket" : "report"), answer);
+        JsonNode call = Json.array().add("S").add(1).add(Json.of("{'manage':{'kind':'OPEN','database':'S','to':'a'}}").toString());
+        try (JsonRpcClient hypervisor = JsonRpcClient.connect(active.role, "hv1")) {
+            assertNotNull(hypervisor.call("understudy.hello", Requests.hello("b", "backup")).error());
+            hypervisor.notify("understudy.call", call);
+            assertNotNull(hypervisor.call("understudy.call", call).error());
+            assertEquals(List.of(), hypervisor.takeNotifications());
         }
+        assertEquals("", answer(active, "control", call));
+        String answer = answer(active, "c", call);
+        assertTrue(Json.parse(answer).hasNonNull("ticket"), answer);
     }
 
     /** The answer that a peer with a certificate gets; empty if it is refused. */

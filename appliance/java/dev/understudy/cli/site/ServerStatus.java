@@ -40,18 +40,24 @@ record ServerStatus(JsonNode status) {
 
     /**
      * Whether the voters have no record of an active server, as after manual failover, and this server provably has every acknowledged write. It was active
-     * last, and would have heard of a later promotion from the others: all are connected, none is ahead, and none that was in sync has lost its data.
+     * last, all others are connected and know of no later promotion, none is ahead, and none that was in sync has lost its data.
      */
     boolean mayResume(String self, List<String> others) {
         boolean isUnrecorded = status.path("findings").valueStream().anyMatch(finding -> finding.path("code").asText().equals("REGISTER_PROBE")
                 && finding.at("/commands/0/1").asText().equals("promote"));
         List<String> inSync = status.path("in_sync").valueStream().map(JsonNode::asText).toList();
-        List<String> behind = status.path("servers").valueStream().filter(server -> server.path("connected").asBoolean()
+        List<String> behind = status.path("servers").valueStream().filter(server -> server.path("connected").asBoolean() && knowsNoLaterEpoch(server)
                         && server.path("held").asLong() <= status.path("position").asLong()
                         && (server.path("held").asLong() > 0 || !inSync.contains(server.path("server").asText())))
                 .map(server -> server.path("server").asText()).toList();
         return isUnrecorded && active().equals(self) && status.path("position").asLong() > 0 && behind.containsAll(others)
                 && inSync.stream().allMatch(server -> server.equals(self) || behind.contains(server));
+    }
+
+    /** A new connection is not enough: this server learns of the other's epoch only some time after it. */
+    private boolean knowsNoLaterEpoch(JsonNode server) {
+        long epoch = server.path("known_epoch").asLong(Long.MAX_VALUE);
+        return epoch < status.path("epoch").asLong() || epoch == status.path("epoch").asLong() && server.path("known_active").asText().equals(active());
     }
 
     boolean isStarting() {

@@ -127,7 +127,8 @@ final class PairingOverview {
     /** @param end how far the one has come that has most */
     private static PeerStatus member(Member member, ServerId id, PeerStatus known, DatabaseStatus status, long end) {
         DatabaseReport report = member.publication().report(status.database());
-        MemberReport told = new MemberReport(member.presence().word(), member.sinceMs(), report == null ? "" : report.state(), null);
+        MemberReport told = new MemberReport(member.presence().word(), member.sinceMs(), report == null ? "" : report.state(), null,
+                report == null ? null : new Epoch(report.epoch(), new ServerId(report.active())));
         FollowerStatus following = known != null ? known.following() : null;
         if (following == null && report != null) {
             following = new FollowerStatus(id, report.role() == DatabaseReport.Role.REPLICA, false, report.durable(),

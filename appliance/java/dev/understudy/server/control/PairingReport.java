@@ -207,6 +207,8 @@ final class PairingReport {
                     .name("trouble").value(peer.trouble() == null ? "" : peer.trouble());
             if (peer.member() != null) {
                 out.name("presence").value(peer.member().presence()).name("since_ms").value(peer.member().sinceMs()).name("state").value(peer.member().state());
+                Optional.ofNullable(peer.member().epoch())
+                        .ifPresent(epoch -> out.name("known_epoch").value(epoch.number()).name("known_active").value(epoch.active().name()));
             }
             out.endObject();
         }

@@ -206,6 +206,13 @@ class ApplyTest {
         apply(WITNESS);
         assertEquals(List.of(), host.commands);
         host.active = "nb1";
+        // The partner has fewer records, but was promoted later. This server has yet to hear of that.
+        for (String epoch : List.of(FakeHost.epoch(4, "nb2"), FakeHost.epoch(3, "nb2"), "")) {
+            host.partnerEpoch = epoch;
+            apply(WITNESS);
+            assertEquals(List.of(), host.commands, epoch);
+        }
+        host.partnerEpoch = FakeHost.epoch(3, "nb1");
         apply(WITNESS);
         assertEquals(List.of("understudy/promote --force", "understudy/check"), host.commands);
     }

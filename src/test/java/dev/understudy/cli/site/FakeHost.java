@@ -20,8 +20,8 @@ import java.util.Set;
 /** The host nb1, with a systemd and servers that only keep track of what they are told. */
 final class FakeHost implements Host {
     private static final String STATUS = """
-            {"databases": [{"health": "ok", "active": "%s", "position": 7, "in_sync": ["nb1", "nb2"],
-                "servers": [{"server": "nb2", "connected": true, "held": %d}], "findings": [%s]}]}""";
+            {"databases": [{"health": "ok", "epoch": 3, "active": "%s", "position": 7, "in_sync": ["nb1", "nb2"],
+                "servers": [{"server": "nb2", "connected": true, "held": %d%s}], "findings": [%s]}]}""";
     private static final String UNRECORDED = """
             {"code": "REGISTER_PROBE", "commands": [["understudy", "promote", "--force"]]}""";
 
@@ -36,6 +36,8 @@ final class FakeHost implements Host {
     int staleAnswers;
     String active = "nb1";
     int partnerPosition = 7;
+    /** Further members of the partner's JSON object. */
+    String partnerEpoch = epoch(3, "nb1");
     boolean isUnrecorded;
     boolean refusesDrain;
     Runnable afterStop = () -> { };
@@ -45,6 +47,10 @@ final class FakeHost implements Host {
 
     FakeHost(DefaultDirectories directories) {
         this.directories = directories;
+    }
+
+    static String epoch(int number, String active) {
+        return ", \"known_epoch\": " + number + ", \"known_active\": \"" + active + "\"";
     }
 
     @Override
@@ -69,7 +75,7 @@ final class FakeHost implements Host {
     @Override
     public List<String> control(String target, String command, String... arguments) {
         if (command.equals("understudy/status")) {
-            return List.of(STATUS.formatted(active, partnerPosition, isUnrecorded ? UNRECORDED : ""));
+            return List.of(STATUS.formatted(active, partnerPosition, partnerEpoch, isUnrecorded ? UNRECORDED : ""));
         } else if (command.equals("cluster/status")) {
             if (!kicked.isEmpty() && staleAnswers-- <= 0) {
                 clusterMembers.removeAll(kicked);

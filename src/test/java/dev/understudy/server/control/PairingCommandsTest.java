@@ -17,6 +17,7 @@ import dev.understudy.serve.role.CommitPolicy;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.FollowerStatus;
+import dev.understudy.serve.role.MemberReport;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.Remedy;
@@ -221,6 +222,14 @@ class PairingCommandsTest {
         assertTrue(json.contains("\"health\":\"ok\",\"epoch\":2,\"active\":\"a\",\"policy\":\"sync:1\""), json);
         assertTrue(json.contains("\"in_sync\":[\"a\",\"b\"]"), json);
         assertTrue(json.contains("\"streaming\":true,\"held\":5,\"lag_records\":2,\"lag_ms\":1340,\"trouble\":\"\""), json);
+    }
+
+    @Test
+    void aMemberOfAGroupHasTheEpochThatItReported() {
+        PeerStatus member = new PeerStatus(B, "unix#3", "backup", null, false, null, null, new MemberReport("present", 0, "", null, new Epoch(3, B)));
+        databases.add(new DatabaseStatus("nb", status("nb", 1, A).roleStatus(), List.of(member), 1, ""));
+        String json = run("understudy/status", "--json", "nb");
+        assertTrue(json.contains("\"known_epoch\":3,\"known_active\":\"b\""), json);
     }
 
     @Test

@@ -206,6 +206,13 @@ class ApplyTest {
         apply(WITNESS);
         assertEquals(List.of(), host.commands);
         host.active = "nb1";
+        // The partner has fewer records, but was promoted later. This server has yet to hear of that.
+        for (String epoch : List.of(FakeHost.epoch(4, "nb2"), FakeHost.epoch(3, "nb2"), "")) {
+            host.partnerEpoch = epoch;
+            apply(WITNESS);
+            assertEquals(List.of(), host.commands, epoch);
+        }
+        host.partnerEpoch = FakeHost.epoch(3, "nb1");
         apply(WITNESS);
         assertEquals(List.of("understudy/promote --force", "understudy/check"), host.commands);
     }
@@ -219,6 +226,31 @@ class ApplyTest {
         host.others.remove("nb3");
         apply(CLUSTER.replace("nb3", "nb4"));
         assertEquals(List.of("cluster/kick OVN_Southbound ssl:nb3:6644", "understudy/drain", "restart ovn-sb"), host.commands);
+    }
+
+    @Test
+    void aClusterIsNotHealthyUntilAllServersHaveJoined() throws IOException {
+        answer(Contents.UNJOINED, "nb2", "nb3");
+        host.clusterMembers.addAll(List.of("ssl:nb1:6644", "ssl:nb2:6644"));
+        String output = apply(CLUSTER);
+        assertTrue(output.contains("ovn-sb is degraded\n    nb3 has not joined the cluster"), output);
+        host.clusterMembers.add("ssl:nb3:6644");
+        assertTrue(apply(CLUSTER).contains("ovn-sb is ok\n"));
+    }
+
+    @Test
+    void aRemovalThatThisMemberSeesLateIsNoError() throws IOException {
+        apply(CLUSTER);
+        host.clusterMembers.addAll(List.of("ssl:nb1:6644", "ssl:nb2:6644", "ssl:nb3:6644", "ssl:nb4:6644"));
+        host.staleAnswers = 3;
+        apply(CLUSTER);
+        assertEquals(List.of("cluster/kick OVN_Southbound ssl:nb4:6644"), host.commands);
+
+        // Another host is quicker.
+        host.clusterMembers.add("ssl:nb4:6644");
+        host.staleAnswers = 1;
+        apply(CLUSTER);
+        assertEquals(List.of(), host.commands);
     }
 
     @Test

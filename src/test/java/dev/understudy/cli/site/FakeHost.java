@@ -20,8 +20,8 @@ import java.util.Set;
 /** The host nb1, with a systemd and servers that only keep track of what they are told. */
 final class FakeHost implements Host {
     private static final String STATUS = """
-            {"databases": [{"health": "ok", "active": "%s", "position": 7, "in_sync": ["nb1", "nb2"],
-                "servers": [{"server": "nb2", "connected": true, "held": %d}], "findings": [%s]}]}""";
+            {"databases": [{"health": "ok", "epoch": 3, "active": "%s", "position": 7, "in_sync": ["nb1", "nb2"],
+                "servers": [{"server": "nb2", "connected": true, "held": %d%s}], "findings": [%s]}]}""";
     private static final String UNRECORDED = """
             {"code": "REGISTER_PROBE", "commands": [["understudy", "promote", "--force"]]}""";
 
@@ -31,8 +31,13 @@ final class FakeHost implements Host {
     final List<String> commands = new ArrayList<>();
     final Set<String> running = new HashSet<>();
     final List<String> clusterMembers = new ArrayList<>();
+    final Set<String> kicked = new HashSet<>();
+    /** How often the local member still lists a kicked one. */
+    int staleAnswers;
     String active = "nb1";
     int partnerPosition = 7;
+    /** Further members of the partner's JSON object. */
+    String partnerEpoch = epoch(3, "nb1");
     boolean isUnrecorded;
     boolean refusesDrain;
     Runnable afterStop = () -> { };
@@ -42,6 +47,10 @@ final class FakeHost implements Host {
 
     FakeHost(DefaultDirectories directories) {
         this.directories = directories;
+    }
+
+    static String epoch(int number, String active) {
+        return ", \"known_epoch\": " + number + ", \"known_active\": \"" + active + "\"";
     }
 
     @Override
@@ -66,14 +75,18 @@ final class FakeHost implements Host {
     @Override
     public List<String> control(String target, String command, String... arguments) {
         if (command.equals("understudy/status")) {
-            return List.of(STATUS.formatted(active, partnerPosition, isUnrecorded ? UNRECORDED : ""));
+            return List.of(STATUS.formatted(active, partnerPosition, partnerEpoch, isUnrecorded ? UNRECORDED : ""));
         } else if (command.equals("cluster/status")) {
+            if (!kicked.isEmpty() && staleAnswers-- <= 0) {
+                clusterMembers.removeAll(kicked);
+            }
             return clusterMembers.stream().map(address -> "    12ab (12ab at " + address + ") (self)").toList();
+        } else if (command.equals("cluster/kick") && !kicked.add(arguments[1])) {
+            throw new FatalException("unknown server");
         } else if (command.equals("understudy/drain") && refusesDrain) {
             throw new FatalException("cannot drain");
         }
         isUnrecorded &= !command.equals("understudy/promote");
-        clusterMembers.removeAll(List.of(arguments));
         commands.add((command + " " + String.join(" ", arguments)).strip());
         return List.of();
     }

@@ -45,6 +45,11 @@ public final class DefaultDirectories {
         return directory("OVS_LOGDIR", "/var/log/understudy");
     }
 
+    /** Where Pacemaker's agents keep their state. */
+    public Path resourceAgents() {
+        return directory("HA_RSCTMP", "/run/resource-agents");
+    }
+
     /** The directories as the process of an instance has them. */
     public DefaultDirectories ofInstances() {
         Map<String, String> variables = new HashMap<>(environment);

@@ -1,6 +1,7 @@
 package dev.understudy.cli.site;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.cli.instance.ResourceServers;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ record PacemakerResource(Surroundings surroundings, String name, String node) {
 
     /** The server's control socket. */
     String control() {
-        return "/run/resource-agents/understudy-" + name + "/control";
+        return new ResourceServers(surroundings.directories()).controlSocket(name).toString();
     }
 
     boolean isRunning() {

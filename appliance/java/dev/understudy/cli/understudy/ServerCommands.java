@@ -10,6 +10,7 @@ import dev.understudy.cli.Teardown;
 import dev.understudy.cli.Terminal;
 import dev.understudy.cli.Timeout;
 import dev.understudy.cli.instance.Instances;
+import dev.understudy.cli.instance.ResourceServers;
 import dev.understudy.data.json.JsonRecords;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.net.client.Dialer;
@@ -53,6 +54,7 @@ final class ServerCommands {
     private final String program;
     private final DefaultDirectories directories;
     private final Instances instances;
+    private final ResourceServers resources;
     private final Timeout timeout;
     private final PrintStream out;
     /** Options that are handed on to the server. */
@@ -65,6 +67,7 @@ final class ServerCommands {
         this.program = program;
         this.directories = directories;
         this.instances = instances;
+        resources = new ResourceServers(directories);
         this.timeout = timeout;
         this.out = out;
     }
@@ -283,14 +286,17 @@ final class ServerCommands {
                 : new InstanceCheck(server, directories).ofRunning().map(report -> PlainText.block(report.reply(isJson))).orElse(reply);
     }
 
-    /** The server that was named; else all of this machine, the one that was started by hand before the instances. */
+    /** The server that was named; else all of this machine, the one that was started by hand before the instances; else Pacemaker's. */
     private List<String> servers() {
         if (target != null) {
             return List.of(target);
         }
         List<String> servers = new ArrayList<>(instances.names());
-        if (Files.exists(directories.run().resolve(DEFAULT_TARGET + ".pid")) && (servers.isEmpty() || isOurs(DEFAULT_TARGET))) {
+        if (Files.exists(directories.run().resolve(DEFAULT_TARGET + ".pid")) && (servers.isEmpty() && resources.names().isEmpty() || isOurs(DEFAULT_TARGET))) {
             servers.addFirst(DEFAULT_TARGET);
+        }
+        if (servers.isEmpty()) {
+            servers.addAll(resources.names());
         }
         if (servers.isEmpty()) {
             throw new FatalException("no server found on this host; name one with -t, or create one with: understudy setup");
@@ -421,6 +427,9 @@ final class ServerCommands {
             return ControlSocket.of(server, directories);
         } catch (FatalException e) {
             List<String> names = instances.names();
+            if (!names.contains(server) && resources.names().contains(server)) {
+                return resources.controlSocket(server);
+            }
             throw names.isEmpty() || names.contains(server) ? e
                     : new FatalException(e.getMessage() + "; this host has no instance " + server + ", only: " + String.join(", ", names), e);
         }

@@ -86,7 +86,7 @@ final class Instance {
         return Program.of("/usr/bin/ovs-appctl", "--timeout=20", "-t", control(), "understudy/status").run().out();
     }
 
-    private String control() {
+    String control() {
         try (Stream<Path> files = Files.list(home)) {
             return files.map(Path::toString).filter(name -> name.endsWith(".ctl")).findFirst().orElse("/nobody");
         } catch (IOException e) {

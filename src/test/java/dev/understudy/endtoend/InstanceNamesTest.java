@@ -54,6 +54,19 @@ class InstanceNamesTest {
     }
 
     @Test
+    void pacemakersServersAreFoundOnAHostWithoutInstances() throws IOException {
+        Path running = Files.createDirectories(directory.resolve("agents/understudy-nb"));
+        Files.createDirectories(directory.resolve("agents/understudy-stopped"));
+        Files.writeString(running.resolve("pid"), "1\n");
+        Files.createSymbolicLink(running.resolve("control"), Path.of(instance.control()));
+        for (String[] command : new String[][] {{"check"}, {"status"}, {"status", "-t", "nb"}}) {
+            String report = instance.program("understudy", command).environment("UNDERSTUDY_CONFDIR", directory.resolve("none").toString())
+                    .environment("HA_RSCTMP", running.getParent().toString()).output();
+            assertTrue(report.contains("D: ok"), report);
+        }
+    }
+
+    @Test
     void ofSeveralEachHasItsLine() throws IOException {
         Files.writeString(directory.resolve("machine/idle.conf"), "--no-dbs");
         assertSays(0, "idle is not running; start it with: instance.sh idle\npair: ok (D standalone)\n", "status");

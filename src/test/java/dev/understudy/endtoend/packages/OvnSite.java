@@ -150,15 +150,10 @@ final class OvnSite implements AutoCloseable {
         run("control", WRITERS);
     }
 
-    /** What {@code -t} takes for a database. */
-    String target(String database) {
-        return hasPacemaker ? "/run/resource-agents/understudy-ovn-" + database + "/control" : "ovn-" + database;
-    }
-
     void awaitHealth(List<String> members) {
         for (String database : DATABASES) {
-            members.forEach(host -> await(host, "understudy status --check -t " + target(database)));
-            await(members.getFirst(), "understudy check -t " + target(database));
+            members.forEach(host -> await(host, "understudy status --check -t ovn-" + database));
+            await(members.getFirst(), "understudy check -t ovn-" + database);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.pair.register.PacemakerMove;
+import dev.understudy.pair.vote.VoterUpkeep;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverMode;
 import dev.understudy.serve.configuration.FailoverSettings;
@@ -13,6 +14,7 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.Copies;
 import dev.understudy.serve.transact.Siblings;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,9 +47,11 @@ record PairSiblings(Participations participations, Participation participation, 
                 && status.register().backups() <= backups) {
             return Optional.of("too few backups would remain for the commit policy sync-strict");
         }
-        long voters = Stream.ofNullable(participations.group()).flatMap(group -> group.members().stream())
-                .filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT && failover.voters().contains(member.name())).count();
-        return failover.voters().isEmpty() || voters > failover.voters().size() / 2 ? Optional.empty() : Optional.of("the other voters are not a majority");
+        // A removed voter stays in this server's --group until the restart that the drain prepares.
+        List<String> voters = participations.registers().flatMap(SharedRegisters::voters).map(VoterUpkeep::remaining).orElse(List.copyOf(failover.voters()));
+        long present = Stream.ofNullable(participations.group()).flatMap(group -> group.members().stream())
+                .filter(member -> !member.isSelf() && member.presence() == Presence.PRESENT && voters.contains(member.name())).count();
+        return voters.isEmpty() || present > voters.size() / 2 ? Optional.empty() : Optional.of("the other voters are not a majority");
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Remedy;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,12 @@ public final class VoterUpkeep {
 
     private VoterCensus census() throws IOException {
         return new VoterCensus(settings, registers.credentials());
+    }
+
+    /** The configured voters, without those that the others have removed. Does not block. */
+    public List<String> remaining() {
+        Map<String, String> listed = Optional.ofNullable(registers.voter()).map(RegisterVoter::voters).orElse(Map.of());
+        return settings.addresses().keySet().stream().filter(name -> listed.isEmpty() || listed.containsKey(name)).toList();
     }
 
     /** Checks that another member could vote for this one, if it is a voter. */

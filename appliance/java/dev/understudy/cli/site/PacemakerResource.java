@@ -153,6 +153,7 @@ record PacemakerResource(Surroundings surroundings, String name, String node) {
     /** Has Pacemaker promote another server if this one is active, and moves the clients. */
     void drain() {
         List<String> ranking = ranking();
+        boolean isStopped = false;
         if (ranking.getFirst().equals("active")) {
             if (ranking.stream().skip(2).allMatch(node::equals)) {
                 throw new FatalException(name + ": cannot drain: no other server is in sync; see: understudy status -t " + control());
@@ -160,11 +161,24 @@ record PacemakerResource(Surroundings surroundings, String name, String node) {
             // The ban expires in case this command is interrupted.
             surroundings.host().run("crm_resource", "--resource", name + "-clone", "--ban", "--promoted", "--node", node, "--lifetime", "PT5M", "--quiet");
             try {
-                surroundings.await(START_LIMIT, () -> !List.of(node, "-").contains(ranking().get(1)));
+                surroundings.await(START_LIMIT, this::hasGivenWay);
+                isStopped = !isRunning();
+                awaitIdle();
             } finally {
                 surroundings.host().run("crm_resource", "--resource", name + "-clone", "--clear", "--node", node, "--quiet");
             }
         }
-        surroundings.drain(control());
+        if (!isStopped) {
+            surroundings.drain(control());
+        }
+    }
+
+    /** Pacemaker may stop a banned server as well as demote it. Its clients have then moved. */
+    private boolean hasGivenWay() {
+        try {
+            return !List.of(node, "-").contains(ranking().get(1));
+        } catch (FatalException stopped) {
+            return true;
+        }
     }
 }

@@ -26,6 +26,8 @@ final class Routes {
     private final Map<Key, List<Sharing>> sharings = new LinkedHashMap<>();
     private final Map<Key, Sharing> used = new HashMap<>();
     private final Map<Key, String> troubles = new HashMap<>();
+    /** The server that answered last at each remote that this server has connected to. */
+    private final Map<String, ServerId> answering = new HashMap<>();
     private final List<PeerLink> links = new ArrayList<>();
     private long numbers;
     private volatile View view = new View(List.of(), Map.of(), Map.of());
@@ -81,6 +83,9 @@ final class Routes {
         ServerId server = link.hello().server();
         // Troubles degrade this server's health, and outlast the connection.
         if (link.isKnown()) {
+            // A server that was renamed or replaced will never withdraw its own.
+            ServerId former = link.isDialled() ? answering.put(link.connection().name(), server) : null;
+            troubles.keySet().removeIf(key -> key.server().equals(former) && !former.equals(server));
             troubles.keySet().removeIf(key -> key.server().equals(server) && !newTroubles.containsKey(key.database()));
             newTroubles.forEach((database, trouble) -> troubles.put(new Key(database, server), trouble));
         }

@@ -9,6 +9,7 @@ import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.PeerStatus;
 import dev.understudy.serve.role.ServerId;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -318,6 +319,22 @@ class PeersTest {
             Site.await("it says so", () -> b.troubles.stream().anyMatch(trouble -> trouble.contains("has an unrelated history")));
             assertEquals(0, b.copy.installed);
             assertEquals("none", a.role());
+        }
+    }
+
+    @Test
+    void aTroubleEndsWhenItsRemoteAnswersUnderAnotherName() throws Exception {
+        try (Site b = Site.backup(directory, "b", Site.start(1, 10), Site.SCHEMA)) {
+            try (Site before = Site.active(directory, "before", Site.start(2, 10), 0)) {
+                b.dial(before);
+                Site.await("b reports it", () -> !b.peers.troubled(Site.DATABASE).isEmpty());
+            }
+            try (Site after = Site.active(directory, "after", Site.start(1, 10), 0)) {
+                Files.deleteIfExists(directory.resolve("before"));
+                Files.createSymbolicLink(directory.resolve("before"), directory.resolve("after"));
+                Site.await("b in sync", () -> after.hasInSync("b"));
+                assertEquals(List.of(), b.peers.troubled(Site.DATABASE));
+            }
         }
     }
 

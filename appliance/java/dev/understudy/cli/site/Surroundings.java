@@ -24,6 +24,9 @@ import java.util.function.BooleanSupplier;
  */
 record Surroundings(Host host, DefaultDirectories directories, ServiceAccount account, boolean isForced) {
     private static final Duration POLL_PERIOD = Duration.ofMillis(250);
+    /** The restart of the previous host can fail a probe, which the other servers report until their next ones have passed. */
+    private static final int DRAIN_ATTEMPTS = 7;
+    private static final Duration DRAIN_RETRY_PERIOD = Duration.ofSeconds(5);
 
     Instances instances() {
         return new Instances(directories);
@@ -44,9 +47,19 @@ record Surroundings(Host host, DefaultDirectories directories, ServiceAccount ac
         return true;
     }
 
-    /** @throws FatalException if the server refuses */
+    /** @throws FatalException if the server keeps refusing */
     void drain(String target) {
-        host.control(target, "understudy/drain", isForced ? new String[] {"--force"} : new String[0]);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                host.control(target, "understudy/drain", isForced ? new String[] {"--force"} : new String[0]);
+                return;
+            } catch (FatalException refusal) {
+                if (attempt == DRAIN_ATTEMPTS || !refusal.getMessage().contains("cannot drain")) {
+                    throw refusal;
+                }
+                host.pause(DRAIN_RETRY_PERIOD);
+            }
+        }
     }
 
     /** Refuses the plan if one of these hosts does not answer. */

@@ -145,9 +145,10 @@ class ApplyTest {
         answer(Contents.OTHER, "nb2");
         assertRefused(WITNESS + SLOWER, "must wait until w1 runs");
         answer(Contents.OTHER, "w1");
-        host.refusesDrain = true;
+        host.drainRefusals = Integer.MAX_VALUE;
         assertRefused(WITNESS + SLOWER, "cannot drain");
-        host.refusesDrain = false;
+        // A refusal that passes is waited out.
+        host.drainRefusals = 2;
         assertTrue(apply(WITNESS + SLOWER, "--dry-run").contains("    - --inactivity-probe=60000\n    + --inactivity-probe=90000\novn-sb: restart\n"));
         assertEquals(List.of(), host.commands);
         apply(WITNESS + SLOWER, "--force");

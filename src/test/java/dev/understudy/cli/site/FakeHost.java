@@ -39,7 +39,7 @@ final class FakeHost implements Host {
     /** Further members of the partner's JSON object. */
     String partnerEpoch = epoch(3, "nb1");
     boolean isUnrecorded;
-    boolean refusesDrain;
+    int drainRefusals;
     Runnable afterStop = () -> { };
 
     private final Set<String> enabled = new HashSet<>();
@@ -83,7 +83,7 @@ final class FakeHost implements Host {
             return clusterMembers.stream().map(address -> "    12ab (12ab at " + address + ") (self)").toList();
         } else if (command.equals("cluster/kick") && !kicked.add(arguments[1])) {
             throw new FatalException("unknown server");
-        } else if (command.equals("understudy/drain") && refusesDrain) {
+        } else if (command.equals("understudy/drain") && drainRefusals-- > 0) {
             throw new FatalException("cannot drain");
         }
         isUnrecorded &= !command.equals("understudy/promote");

@@ -6,6 +6,7 @@ import dev.understudy.cluster.file.MemberSummary;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.pair.host.SourceMark;
 import dev.understudy.pair.vote.VoteDirectory;
 import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.server.assembly.StoredDatabase;
@@ -41,6 +42,13 @@ public record Instance(String name, String kind, List<String> arguments, List<St
     /** The databases that are not there. A recorder creates its own. */
     public List<Path> missing() {
         return kind.equals(WITNESS) || option("follow") != null ? List.of() : databases().stream().filter(Files::notExists).toList();
+    }
+
+    /** Why a recorder must not use a file; empty if the file is missing or a recorder's. */
+    public static Optional<String> recordingObstacle(Path database) {
+        return Files.notExists(database) || Files.exists(Path.of(database + SourceMark.ENDING)) ? Optional.empty()
+                : Optional.of(database + " already exists, and a recorder would replace its rows with those of the source"
+                        + "; choose another name, or move the file and its archive away");
     }
 
     /** Whether a server with these arguments would fetch a missing database from the other servers. */

@@ -80,6 +80,9 @@ final class InstancePlanner {
         if (old != null && !isReplaceable()) {
             return;
         }
+        if (old == null && part == Part.RECORDER) {
+            Instance.recordingObstacle(file).ifPresent(obstacle -> plan.refuse(name, obstacle));
+        }
         boolean isLost = part == Part.SERVER && Files.notExists(file) && !Instance.isRepairable(file, lines(false));
         FileKind kind = part == Part.SERVER ? kind() : null;
         boolean converts = kind != null && isCluster != (kind == FileKind.CLUSTERED);

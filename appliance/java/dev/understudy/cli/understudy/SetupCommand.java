@@ -14,7 +14,6 @@ import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.net.socket.RemoteList;
-import dev.understudy.pair.host.SourceMark;
 import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.store.disk.FilePaths;
 import java.nio.file.Files;
@@ -205,10 +204,9 @@ final class SetupCommand {
 
     /** A recorder takes its schema from its source, and has no port. */
     private void recorder(Path database, List<String> lines, String scheme, NextSteps steps) {
-        if (Files.exists(database) && Files.notExists(Path.of(database + SourceMark.ENDING))) {
-            throw new FatalException(database + " already exists, and a recorder would replace its rows with those of the source"
-                    + "; choose another name, or move the file and its archive away");
-        }
+        Instance.recordingObstacle(database).ifPresent(obstacle -> {
+            throw new FatalException(obstacle);
+        });
         lines.add("--follow=" + dialog.ask("The servers to record, such as ssl:HOST-A:6641,ssl:HOST-B:6641", given.get("follow"), "",
                 text -> readSource(text, scheme)));
         write(lines);

@@ -156,6 +156,16 @@ class ApplyTest {
     }
 
     @Test
+    void aRecorderDoesNotTakeOverALeftoverDatabase() throws IOException {
+        Files.writeString(database, "rows");
+        Path site = Files.writeString(root.resolve("recorder.yaml"), "servers: [nb1]\nfollow: [nb2]\ndatabases: [ovn-sb]\ntls: none\n");
+        Map<Path, Integer> before = files();
+        String message = assertThrows(FatalException.class, () -> run(List.of(site.toString(), "--host=nb1"))).getMessage();
+        assertTrue(message.contains("a recorder would replace its rows"), message);
+        assertEquals(before, files());
+    }
+
+    @Test
     void aClusterIsFoundedOnlyWhenAllOthersAnswerThatTheyAreWaiting() throws IOException {
         answer(Contents.UNJOINED, "nb2", "unix");
         apply(CLUSTER);

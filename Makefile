@@ -33,7 +33,7 @@ Test:
   test-all *        run test, lint and test-long, as CI does
   release-check *   run every suite that CI does not (SUITES=, MINUTES=20, SEED=)
   test-packages *   test the release, the container image and the manual on temporary machines
-  test-s3 *         back up to an S3 server on loopback, which Debian's newest rclone provides
+  test-s3 *         back up to an S3 server on loopback
   test-newest       compare with Debian's newest Open vSwitch and OVN
   test-pacemaker *  test on real Pacemaker clusters
   test-pacemaker3 * do the same with Pacemaker 3
@@ -117,16 +117,10 @@ test-packages: tools
 	$(MAKE) release target/release-$(LAST_RELEASE)/understudy.deb
 	$(MVN) -B test -DforkCount=1 -Dtest='*IT'
 
-test-s3: build target/newest-rclone
+test-s3: build
 	@src/test/bin/install-packages
-	$(MVN) -B test -Dtest='ScheduledBackupTest#aServerIsRebuiltFromS3' "-Dunderstudy.rclone=$$(echo $(NEWEST_RCLONE))"
-
-RCLONE_ROOT = $(CURDIR)/target/newest-rclone/usr
-# It runs with the C library of its own suite.
-NEWEST_RCLONE = $(RCLONE_ROOT)/lib*/ld-linux*.so.* --library-path $(RCLONE_ROOT)/lib/*-linux-gnu $(RCLONE_ROOT)/bin/rclone
-
-target/newest-rclone:
-	src/test/bin/unpack-debian $@ sid rclone
+	$(MVN) -B -q dependency:copy -Dartifact=org.gaul:s3proxy:3.0.0:jar:jar-with-dependencies -DoutputDirectory=target/s3-server
+	$(MVN) -B test -Dtest='ScheduledBackupTest#aServerIsRebuiltFromS3'
 
 CLIENT_TESTS = OvnTest,ResumeTest,VsctlTest,PythonIdlTest,PythonIndexTest,FailoverClientsTest
 

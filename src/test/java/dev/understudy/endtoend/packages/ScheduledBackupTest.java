@@ -62,18 +62,21 @@ class ScheduledBackupTest {
                 """ + REBUILD);
     }
 
-    /** The client is the system's rclone. Only a newer one can be the server. */
+    /** The server is S3Proxy, which {@code make test-s3} downloads. */
     @Test
     @Tag("release")
     void aServerIsRebuiltFromS3() throws IOException {
         Sandbox.run(directory, FUNCTIONS + """
                 unset AWS_CA_BUNDLE # With it, rclone 1.60 cannot use S3 at all.
                 mkdir -p objects/bucket
-                'SERVER' serve s3 --addr=127.0.0.1:8080 --auth-key=key,secret objects > storage.log 2>&1 &
+                printf '%s\\n' s3proxy.endpoint=http://127.0.0.1:8080 s3proxy.authorization=aws-v2-or-v4 s3proxy.identity=key s3proxy.credential=secret \\
+                    jclouds.provider=filesystem-nio2 jclouds.filesystem.basedir=$PWD/objects > storage.conf
+                jar=$(ls /run/checkout/target/s3-server/*.jar)
+                "$(find-java)" -jar "$jar" --properties storage.conf > storage.log 2>&1 &
                 printf '%s\\n' '[storage]' 'type = s3' 'provider = Other' 'endpoint = http://127.0.0.1:8080' 'access_key_id = key' \\
                     'secret_access_key = secret' > etc/rclone/rclone.conf
                 await rclone --config=etc/rclone/rclone.conf lsf storage:bucket
-                """.replace("SERVER", System.getProperty("understudy.rclone", "rclone")) + REBUILD);
+                """ + REBUILD);
     }
 
     @Test

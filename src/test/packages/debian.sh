@@ -16,7 +16,7 @@ for program in server client tool appctl witness; do understudy "$program" --ver
 
 # The manual has all pages to which it refers.
 (cd /usr/share/doc/understudy && find . -name '*.md' | while read -r page; do
-    grep -o '][(][^):#]*' "$page" | cut -c 3- | while read -r link; do [ -e "${page%/*}/$link" ]; done
+    grep -o '][(][^)#]*' "$page" | grep -v : | cut -c 3- | while read -r link; do [ -e "${page%/*}/$link" ]; done
 done)
 
 # A server with a port that only root may have.

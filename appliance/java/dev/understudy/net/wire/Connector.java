@@ -216,7 +216,8 @@ public final class Connector implements AutoCloseable {
             timer.cancel(false);
             timer = null;
         }
-        if (!reconnect.isConnected() && !awaitsReplay) {
+        // Closing the connection calls this, and the next of several remotes would be due at once.
+        if (!closed && !reconnect.isConnected() && !awaitsReplay) {
             switch (reconnect.run(IoLoop.nowMs())) {
                 case NONE, PROBE -> { }
                 case CONNECT -> beginAttempt();

@@ -160,6 +160,19 @@ class ConnectorTest {
     }
 
     @Test
+    void closingAConnectionDoesNotTryTheNextRemote() {
+        try (Listener listener = wire.listen("punix:here", Recorder.into(accepted))) {
+            assertTrue(listener.isListening());
+            Connector connector = Connector.open(wire.loops, List.of(wire.remote("unix:here"), wire.remote("unix:next")), new RemoteOptions(0, 8000, 48),
+                    wire.tls, Recorder.into(made));
+            Waiting.until("a connection", () -> connector.status().isConnected());
+            connector.close();
+            Waiting.until("rest", () -> connector.status().state() == State.VOID);
+            assertEquals("unix:here", connector.remote().text());
+        }
+    }
+
+    @Test
     void closingStopsAllAttempts() {
         Connector connector = wire.connect("unix:nowhere", Recorder.into(made));
         Waiting.until("failure", () -> connector.status().lastError() != null);

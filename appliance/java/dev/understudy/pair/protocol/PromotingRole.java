@@ -8,6 +8,7 @@ import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +26,8 @@ final class PromotingRole implements Role {
         record Asking() implements Phase {}
 
         /**
-         * Was in sync when it last heard, and asks the one that was active last whether it went on alone, and for what it lacks.
+         * Was in sync when it last heard, and asks the one that was active last whether it went on alone, and for what it lacks. Also asks its
+         * {@link Rivals}.
          *
          * @param active that one
          * @param end up to where it has records, as it says; null as long as it has not
@@ -62,6 +64,7 @@ final class PromotingRole implements Role {
 
     private final ParticipantState self;
     private final Set<ServerId> connected;
+    private final Rivals rivals;
     private final String reason;
     private final long beganMs;
     private Phase phase;
@@ -92,6 +95,7 @@ final class PromotingRole implements Role {
     private PromotingRole(ParticipantState self, Set<ServerId> connected, String reason, boolean isDrained, long nowMs) {
         this.self = self;
         this.connected = connected;
+        this.rivals = new Rivals(self);
         this.reason = reason;
         this.isDrained = isDrained;
         this.beganMs = nowMs;
@@ -146,7 +150,7 @@ final class PromotingRole implements Role {
         Register known = self.register();
         ServerId last = known.epoch().active();
         boolean mayAsk = self.isWithoutNews() ? connected.contains(last) || !self.reached().isEmpty()
-                : warrant == Warrant.EVIDENCE && !last.equals(self.id) && promoting.isInSync(known) && !promoting.knowsLastActive();
+                : promoting.isInSync(known) && (promoting.knowsLastActive() ? promoting.awaitsRival() : warrant == Warrant.EVIDENCE && !last.equals(self.id));
         if (!force && mayAsk) {
             self.serve(BACKUP);
             promoting.enter(new Phase.Hearing(last, null, -1, nowMs), nowMs);
@@ -268,10 +272,19 @@ final class PromotingRole implements Role {
                 return begin(self, connected, Warrant.FORCE, why, nowMs);
             }
             case Event.Connected(ServerId peer) -> ask(peer, nowMs);
-            case Event.Ended ended when knowsLastActive() -> enter(new Phase.Reading(), nowMs);
+            case Event.Ended ended when knowsLastActive() && !awaitsRival() -> enter(new Phase.Reading(), nowMs);
             case Event.Received(ServerId from, Message.Common common) when from.equals(active) -> {
                 isAnswered = true;
                 isQuestionAnswered |= common.question() == question;
+            }
+            case Event.Received(ServerId from, Message.Common common) -> {
+                if (rivals.take(from, common) && !awaitsRival()) {
+                    if (knowsLastActive()) {
+                        enter(new Phase.Reading(), nowMs);
+                    } else if (isAnswered) {
+                        ask(active, nowMs); // Its earlier answer may be outdated by now.
+                    }
+                }
             }
             case Event.Received(ServerId from, Message.Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long upTo))
                     when from.equals(active) && before.equals(self.log.last()) -> self.add(new Effect.Append(entries));
@@ -279,11 +292,16 @@ final class PromotingRole implements Role {
                 isAnswered = true;
                 phase = new Phase.Hearing(active, end, hearing.asked(), hearing.sinceMs());
             }
-            case Event.Received(ServerId from, Message.Committed committed) when from.equals(active) && isAnswered -> {
-                return told(committed, hearing, nowMs);
+            case Event.Received(ServerId from, Message.Committed committed) when from.equals(active) -> {
+                if (isAnswered) {
+                    return told(committed, hearing, nowMs);
+                }
+                self.learn(committed.register()); // It may have dropped this server, and end before it answers.
             }
             case Event.Tick tick when nowMs - hearing.sinceMs() >= ASKING_LIMIT_MS -> {
-                if (isAnswered) {
+                if (isAnswered && warrant == Warrant.EVIDENCE && awaitsRival()) {
+                    return stay(obstacle(self.register()), nowMs);
+                } else if (isAnswered) {
                     return stay("it lacks writes that " + active + " may have acknowledged; promote " + active + " instead", nowMs);
                 }
                 enter(new Phase.Reading(), nowMs);
@@ -307,9 +325,11 @@ final class PromotingRole implements Role {
                     + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
         } else if (committed.isSure() ? committed.index() <= last.index() && isQuestionAnswered && nowMs - questionMs < self.timing.retryMs()
                 : self.hasCaughtUp() || hearing.end() != null && self.log.hasHad(hearing.end())) {
-            isTold = true;
             self.learn(committed.register());
-            enter(new Phase.Reading(), nowMs);
+            if (warrant != Warrant.EVIDENCE || !awaitsRival()) {
+                isTold = true;
+                enter(new Phase.Reading(), nowMs);
+            }
         } else if (hearing.end() != null && last.index() > hearing.asked()) {
             phase = new Phase.Hearing(active, hearing.end(), last.index(), nowMs);
             self.send(active, new Message.Start(self.seen(), false, last));
@@ -324,8 +344,12 @@ final class PromotingRole implements Role {
 
     /** Asks as if to follow, which tells the other one in which epoch this server was active: it objects if it knows of a later one. */
     private void ask(ServerId peer, long nowMs) {
+        if (phase instanceof Phase.Hearing hearing && !peer.equals(hearing.active())) {
+            rivals.ask(peer);
+            return;
+        }
         Message.Follow follow = new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index());
-        if (phase instanceof Phase.Hearing hearing && peer.equals(hearing.active())) {
+        if (phase instanceof Phase.Hearing) {
             question = follow.question();
             questionMs = nowMs;
             isQuestionAnswered = false;
@@ -483,7 +507,7 @@ final class PromotingRole implements Role {
 
     /** Whether there is evidence for that. A register that all share is evidence by itself. */
     private boolean hasEverything(Register current) {
-        return isInSync(current) && knowsLastActive() && (!self.isAlone() || rivals().isEmpty());
+        return isInSync(current) && knowsLastActive() && rivals.unanswered().isEmpty();
     }
 
     /** Whether it is known that the server that was active last has acknowledged nothing without this one. */
@@ -493,11 +517,9 @@ final class PromotingRole implements Role {
                 && (!self.isAlone() || self.seen().active().equals(self.id) || self.activeWatch.hasEnded() || isStrict);
     }
 
-    /** Who may have been promoted without this server's knowledge. */
-    private Set<ServerId> rivals() {
-        Set<ServerId> rivals = self.missing(connected);
-        rivals.remove(self.seen().active());
-        return rivals;
+    /** Whether a rival that has not answered yet is connected, and so may still do that. */
+    private boolean awaitsRival() {
+        return !Collections.disjoint(rivals.unanswered(), connected);
     }
 
     private String obstacle(Register current) {
@@ -512,15 +534,18 @@ final class PromotingRole implements Role {
         }
         String since = " after record " + self.log.last().index()
                 + self.activeWatch.heardMs().stream().mapToObj(ms -> " (" + Instant.ofEpochSecond(self.dateMs(ms) / 1_000) + ")").findAny().orElse("");
-        ServerId last = current.epoch().active();
-        return (knowsLastActive() ? names(rivals()) + " is not connected, and may have been promoted and have acknowledged writes"
-                : last + ", which was active last, does not answer, and may have acknowledged writes without this server") + since
-                + "; start it, or make sure that it is down or has lost its data, and accept the loss with: understudy promote --force";
+        return (knowsLastActive() || isAnswered
+                ? names(rivals.unanswered()) + " has not confirmed that it is still a backup, and may have been promoted and have acknowledged writes"
+                        + since + "; start it with this server as its source"
+                : current.epoch().active() + ", which was active last, does not answer, and may have acknowledged writes without this server"
+                        + since + "; start it")
+                + ", or make sure that it is down or has lost its data, and accept the loss with: understudy promote --force";
     }
 
     String state() {
         return switch (phase) {
             case Phase.Asking asking -> "was active before the restart; checking whether another server was promoted since this one stopped";
+            case Phase.Hearing hearing when awaitsRival() -> "being promoted: checking that " + names(rivals.unanswered()) + " is still a backup";
             case Phase.Hearing hearing -> "being promoted: checking for newer writes on " + hearing.active() + ", which was active last";
             case Phase.Reading reading -> self.awaitingRegister("being promoted: asks the register");
             case Phase.Proposed proposed -> self.awaitingRegister("being promoted: asks the register");

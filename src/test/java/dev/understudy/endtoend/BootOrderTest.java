@@ -202,6 +202,29 @@ class BootOrderTest {
         awaitWhole();
     }
 
+    @Test
+    void amongThreeServersAPromotionNeedsTheAnswerOfTheOtherBackup() throws IOException {
+        a = stage.member(Product.OURS, "a");
+        b = stage.member(Product.OURS, "b");
+        Member c = stage.member(Product.OURS, "c");
+        a.start(List.of("--server-name=a", "--sync-from=" + b.remote(), "--active"));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
+        c.start(List.of("--server-name=c", "--sync-from=" + a.remote()));
+        Stream.of(a, b, c).forEach(member -> awaitHealth(member, "ok\n"));
+        write(a, 1, 3);
+        control(a, "understudy/demote");
+        control(c, "ovsdb-server/set-active-ovsdb-server", b.remote());
+        control(c, "ovsdb-server/connect-active-ovsdb-server");
+        awaitHealth(c, "b is a backup too");
+        c.pause();
+        String refusal = refusal(b, "understudy/promote");
+        assertTrue(refusal.contains("c has not confirmed that it is still a backup"), refusal);
+        c.resume();
+        Waiting.until(PairStage.LIMIT, () -> b.control("understudy/promote").contains("active in epoch 2/b"), b::toString);
+        write(b, 4, 4);
+        awaitSerials(c, numbers(1, 4));
+    }
+
     /** The backup must notice the end within the time in which the active server cannot go on alone, which a busy machine may miss. */
     @Test
     @Tag("soak")

@@ -75,6 +75,19 @@ class EvidenceTest extends ParticipantStage {
         take(new Event.Ended(B));
     }
 
+    private static long questionTo(ServerId peer, List<Effect> effects) {
+        return said(Message.Follow.class, effects.stream().filter(effect -> effect instanceof Effect.Send send && send.to().equals(peer)).toList()).question();
+    }
+
+    private void confirm(ServerId standby, List<Effect> asked) {
+        run(new Event.Received(standby, new Message.Common(server.epoch(), questionTo(standby, asked), log.last(), true, List.of())));
+    }
+
+    private void answerAsActive(List<Effect> asked) {
+        hear(B, new Message.Common(EPOCH, questionTo(B, asked), log.last(), false, List.of()));
+        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
+    }
+
     private void assertActive(long epoch, Basis basis) {
         assertEquals(RoleStatus.Role.ACTIVE, server.role());
         assertEquals(new Epoch(epoch, A), server.epoch());
@@ -172,10 +185,84 @@ class EvidenceTest extends ParticipantStage {
     void anotherBackupMayHaveBeenPromoted() {
         follow(A, B, C);
         seeTheEnd();
-        assertRefused("c is not connected");
+        assertRefused("c has not confirmed that it is still a backup");
         take(new Event.Connected(C));
-        run(PROMOTE);
+        confirm(C, take(PROMOTE));
         assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void itsConnectionIsNoEvidenceAndNeitherIsItsAnswerToAnEarlierPromotion() {
+        follow(A, B, C);
+        take(new Event.Connected(C));
+        seeTheEnd();
+        List<Effect> first = take(PROMOTE);
+        assertTrue(runUnanswered(new Event.Tick()).contains("c has not confirmed that it is still a backup"));
+        take(PROMOTE);
+        confirm(C, first);
+        assertRefused("c has not confirmed that it is still a backup");
+    }
+
+    @Test
+    void aBackupAnswersAnotherOnlyUntilItsOwnPromotionBegins() {
+        follow(A, B, C);
+        take(new Event.Connected(C));
+        seeTheEnd();
+        Message.Follow question = new Message.Follow(EPOCH, 7, List.of(log.last()), true, null);
+        assertEquals(7, said(Message.Common.class, hear(C, question)).question());
+        take(PROMOTE);
+        assertFalse(has(Effect.Send.class, hear(C, question)));
+    }
+
+    @Test
+    void theActiveServerIsAskedAgainOnceTheOtherBackupHasAnswered() {
+        follow(A, B, C);
+        take(new Event.Connected(C));
+        List<Effect> asked = take(PROMOTE);
+        answerAsActive(asked);
+        assertEquals(RoleStatus.Role.PROMOTING, server.role());
+        answerAsActive(hear(C, new Message.Common(EPOCH, questionTo(C, asked), log.last(), true, List.of())));
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void aRefusalNamesTheSilentBackupIfTheActiveServerHasAnswered() {
+        follow(A, B, C);
+        take(new Event.Connected(C));
+        answerAsActive(take(PROMOTE));
+        assertRefused("c has not confirmed that it is still a backup");
+    }
+
+    @Test
+    void aDemotedServerNeedsTheAnswerOfItsPartner() {
+        restart(register(3, 2, A, A, B));
+        take(new Event.Connected(B));
+        hear(B, new Message.Follow(server.epoch(), 1, List.of(log.last()), false, null));
+        run(new Event.Demote());
+        run(new Event.Drained(log.last()));
+        runUnanswered(new Event.Tick());
+        assertRefused("b has not confirmed that it is still a backup");
+        confirm(B, take(PROMOTE));
+        assertActive(3, Basis.PROVEN);
+    }
+
+    @Test
+    void aClusterManagerIsNotStoppedByASilentBackup() {
+        follow(A, B, C);
+        take(new Event.Connected(C));
+        seeTheEnd();
+        runUnanswered(APPOINT);
+        assertActive(DATED_EPOCH + 1, Basis.ASSUMED);
+    }
+
+    @Test
+    void aBackupThatIsDroppedJustAfterTheCommandIsRefusedAlthoughTheActiveServerEnds() {
+        follow(A, B);
+        run(PROMOTE);
+        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, register(4, 2, B, B))));
+        take(new Event.Disconnected(B));
+        assertTrue(run(new Event.Ended(B)).contains("it may lack acknowledged writes"));
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test

@@ -244,6 +244,7 @@ public final class SourceLink {
         RemoteList list = RemoteList.of(source);
         follower.requireCluster(list.clusterId());
         List<Remote> remotes = remotes(list);
+        follower.setSeveralRemotes(remotes.size() > 1);
         if (!remotes.isEmpty()) {
             Handler mine = new Handler();
             handler = mine;

@@ -102,6 +102,11 @@ public final class Follower {
         check.requireCluster(id);
     }
 
+    /** Call between connections. */
+    public void setSeveralRemotes(boolean several) {
+        check.setSeveralRemotes(several);
+    }
+
     /**
      * Continues from a copy that an earlier process made. Call before the first connection.
      *

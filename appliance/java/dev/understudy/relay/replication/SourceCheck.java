@@ -17,6 +17,7 @@ public final class SourceCheck {
     private SourceRows rows = new SourceRows();
     private volatile Seen seen = Seen.NOTHING;
     private boolean staysWithCluster;
+    private boolean hasSeveralRemotes;
 
     /**
      * How far the source had come on the servers that were accepted.
@@ -41,7 +42,14 @@ public final class SourceCheck {
         clusterId = id;
     }
 
-    /** Continues from what an earlier process saw. From now on, only the first cluster that was seen is accepted, because indexes hold only within it. */
+    void setSeveralRemotes(boolean several) {
+        hasSeveralRemotes = several;
+    }
+
+    /**
+     * Continues from what an earlier process saw. From now on, only the first cluster that was seen is accepted, because indexes hold only within it.
+     * A standalone server is accepted only as the sole remote, because a stale standby looks just like its active server.
+     */
     void stayWith(Seen earlier) {
         seen = earlier;
         staysWithCluster = true;
@@ -67,6 +75,8 @@ public final class SourceCheck {
             return otherCluster(clusterId);
         } else if (staysWithCluster && seen.clusterId() != null && row.schema() != null && !seen.clusterId().equals(row.clusterId())) {
             return otherCluster(seen.clusterId());
+        } else if (staysWithCluster && hasSeveralRemotes && row.model().equals(SourceRow.STANDALONE)) {
+            return "database server is not in a cluster, and may be a stale backup; give --follow only the active server's address, such as a virtual IP";
         }
         String obstacle = row.obstacle(seen.index());
         if (obstacle == null && row.index() != null) {

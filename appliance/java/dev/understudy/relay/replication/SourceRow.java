@@ -6,7 +6,8 @@ package dev.understudy.relay.replication;
  * @param index how far a clustered database has come
  */
 record SourceRow(String name, String model, boolean connected, String schema, String clusterId, Long index) {
-    static final SourceRow EMPTY = new SourceRow(null, "standalone", false, null, null, null);
+    static final String STANDALONE = "standalone";
+    static final SourceRow EMPTY = new SourceRow(null, STANDALONE, false, null, null, null);
 
     /**
      * What keeps the database from being followed now, in the peer's words; null for nothing.

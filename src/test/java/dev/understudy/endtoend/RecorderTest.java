@@ -124,6 +124,18 @@ class RecorderTest {
     }
 
     @Test
+    void itDoesNotChooseBetweenTheServersOfAnOpenVswitchPair() {
+        source = source().start();
+        write(add("web", ""));
+        try (ServerProcess stale = ServerProcess.plan(ServerKind.PEER, directory).name("stale")
+                .database(DatabaseFile.create(ServerKind.PEER, directory, "stale", SCHEMA)).option("--sync-from=unix:" + directory.resolve("cut")).start()) {
+            recorder = Recorded.start(directory.resolve("recorded.db"), source.remote() + "," + stale.remote());
+            recorder.awaitStatus("give --follow only the active server's address");
+            assertTrue(recorder.ask("status").contains("NOT_RECORDING"));
+        }
+    }
+
+    @Test
     void itKeepsTheIdsOfOurOwnServerAcrossAConversion() throws IOException {
         source = ServerProcess.plan(ServerKind.OURS, directory).name("source").database(DatabaseFile.create(ServerKind.PEER, directory, "source", SCHEMA))
                 .option("--archive").start();

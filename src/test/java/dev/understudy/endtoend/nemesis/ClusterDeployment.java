@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /** A cluster with one spare host. Actions change the number of members, and the choice of actions steers it back to the nominal size. */
 final class ClusterDeployment extends HostedDeployment {
     private static final Duration COMMIT_LIMIT = Duration.ofSeconds(3);
+    private static final long LEAVE_LIMIT_MS = 5_000;
+    private static final long LEAVE_POLL_MS = 200;
+    private static final String NO_STATUS = "cluster/status fails: ";
     /** Long enough for a joining server to ask for the snapshot before the next write. */
     private static final long QUIET_JOIN_MS = 2_000;
     /** With longer logs, the time to recover from two joins would measure how slowly six new JVMs share two cores. */
@@ -237,6 +240,7 @@ final class ClusterDeployment extends HostedDeployment {
         for (HostedNode node : members) {
             boolean isListed = status.addresses().contains(address(node));
             if (!isListed && node != leader.get() && removalRequested.contains(node) && isRemovalCommitted(node)) {
+                letItLeave(node);
                 setup.history().note(node + " has left, and is wiped");
                 retire(node);
                 continue;
@@ -254,11 +258,19 @@ final class ClusterDeployment extends HostedDeployment {
         return problems;
     }
 
+    /** A member that is stopped at once would not get to act on its removal. */
+    private void letItLeave(HostedNode node) {
+        long endMs = setup.history().nowMs() + LEAVE_LIMIT_MS;
+        while (setup.history().nowMs() < endMs && !condition(node).startsWith(NO_STATUS)) {
+            Waiting.pause(LEAVE_POLL_MS);
+        }
+    }
+
     private static String condition(HostedNode node) {
         try {
             return ClusterStatus.of(node).condition();
         } catch (IOException e) {
-            return "cluster/status fails: " + e.getMessage().replaceFirst("^.*: status \\d+: ", "").lines().findFirst().orElse("");
+            return NO_STATUS + e.getMessage().replaceFirst("^.*: status \\d+: ", "").lines().findFirst().orElse("");
         }
     }
 

@@ -19,7 +19,8 @@ final class OvnNetwork implements AutoCloseable {
     private final String north;
     private final String south;
     private final List<String> options;
-    private final Program.Running northd;
+    private final Program northdCommand;
+    private Program.Running northd;
 
     OvnNetwork(Path directory, Endpoint north, Endpoint south) {
         this(directory, north.active(), south.active(), north.active(), south.active(),
@@ -36,9 +37,15 @@ final class OvnNetwork implements AutoCloseable {
         this.north = north;
         this.south = south;
         this.options = options;
-        northd = ovn("ovn-northd", "--ovnnb-db=" + northOfNorthd, "--ovnsb-db=" + southOfNorthd,
+        northdCommand = ovn("ovn-northd", "--ovnnb-db=" + northOfNorthd, "--ovnsb-db=" + southOfNorthd,
                 "--unixctl=" + directory.resolve("northd.ctl"), "--pidfile=" + directory.resolve("northd.pid"),
-                "--log-file=" + directory.resolve("northd.log"), "--no-chdir", "-vconsole:off").start();
+                "--log-file=" + directory.resolve("northd.log"), "--no-chdir", "-vconsole:off");
+        northd = northdCommand.start();
+    }
+
+    void restartNorthd() {
+        northd.close();
+        northd = northdCommand.start();
     }
 
     private Program ovn(String program, String... arguments) {

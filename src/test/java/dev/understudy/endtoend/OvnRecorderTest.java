@@ -82,6 +82,8 @@ class OvnRecorderTest {
             awaitSettled();
         }
         whileWriting(this::convert);
+        // Open vSwitch's cluster may never answer a transaction that overlaps a conversion, and ovn-northd has no timeout.
+        network.restartNorthd();
         awaitSettled();
         for (Runnable end : List.<Runnable>of(recorder.server()::kill, recorder.server()::stop)) {
             restartAfter(end);

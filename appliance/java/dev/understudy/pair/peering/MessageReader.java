@@ -62,7 +62,8 @@ final class MessageReader {
         long question = number();
         boolean replica = bool();
         List<Position> probes = probes();
-        return new Message.Follow(epoch, question, probes, replica, positionOrNull());
+        Position told = positionOrNull();
+        return new Message.Follow(epoch, question, probes, replica, told, reader.nextElement() && boolHere()); // Version 1.0.0 sends no flag.
     }
 
     private Message.Common common(Epoch epoch) {
@@ -180,6 +181,10 @@ final class MessageReader {
 
     boolean bool() {
         next();
+        return boolHere();
+    }
+
+    private boolean boolHere() {
         require(reader.peek() == JsonToken.BOOLEAN, "boolean expected");
         return reader.readBoolean();
     }

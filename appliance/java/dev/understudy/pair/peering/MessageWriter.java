@@ -61,7 +61,7 @@ final class MessageWriter {
             case Message.Follow follow -> {
                 out.value(follow.question()).value(follow.replica()).beginArray();
                 follow.probes().forEach(probe -> position(out, probe));
-                positionOrNull(out.endArray(), follow.told());
+                positionOrNull(out.endArray(), follow.told()).value(follow.isPromoting());
             }
             case Message.Common common -> {
                 positionOrNull(out.value(common.question()).value(common.behind()), common.position()).beginArray();

@@ -133,7 +133,8 @@ final class PeerTrust {
     static Message asAllowed(Message message, Standing standing) {
         boolean isGuest = standing == Standing.GUEST;
         return standing == Standing.SERVER ? message : switch (message) {
-            case Message.Follow follow -> new Message.Follow(follow.epoch(), follow.question(), follow.probes(), follow.replica() || isGuest, null);
+            case Message.Follow follow ->
+                    new Message.Follow(follow.epoch(), follow.question(), follow.probes(), follow.replica() || isGuest, null, follow.isPromoting());
             case Message.Start start -> new Message.Start(start.epoch(), start.replica() || isGuest, start.from());
             case Message.Copy copy -> new Message.Copy(copy.epoch(), copy.replica() || isGuest);
             default -> message;

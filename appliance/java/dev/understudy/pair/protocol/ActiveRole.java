@@ -240,7 +240,7 @@ final class ActiveRole implements Role {
         List<ServerId> late = new ArrayList<>();
         int spare = self.policy() instanceof CommitPolicy.SyncStrict(int backups) ? register.backups() - backups : register.backups();
         for (ServerId server : register.inSync()) {
-            if (!server.equals(self.id) && late.size() < spare && isLate(server, nowMs)) {
+            if (!server.equals(self.id) && late.size() < spare && isLate(server, nowMs) && !followers.of(server).isPromoting) {
                 late.add(server);
             }
         }
@@ -259,6 +259,11 @@ final class ActiveRole implements Role {
         }
         return self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag
                 || nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
+    }
+
+    /** The in-sync servers that may have been promoted with this server's answer. Nothing is acknowledged without them (rule 3). */
+    private List<ServerId> candidates() {
+        return register.inSync().stream().filter(server -> !server.equals(self.id) && followers.of(server).isPromoting).toList();
     }
 
     /** Proposes to count on a backup that has caught up (rule 4). In an idle pair, one that is frozen lacks nothing either. */
@@ -415,7 +420,7 @@ final class ActiveRole implements Role {
     /** Hands over once the successor and every server that shall stay in sync has everything. */
     private Role handOver(long nowMs) {
         long end = self.log.last().index();
-        if (successor == null || proposed != null || !isDrained || self.released() < end || !followers.hasAll(successor, end)) {
+        if (successor == null || proposed != null || !isDrained || self.released() < end || !followers.hasAll(successor, end) || !candidates().isEmpty()) {
             return this;
         }
         TreeSet<ServerId> holders = new TreeSet<>(Set.of(self.id, successor));
@@ -489,6 +494,12 @@ final class ActiveRole implements Role {
             return new Activity(RoleStatus.Condition.WAITING, "being demoted to backup");
         } else if (proposed != null && nowMs - waitingSinceMs >= self.timing.answerLimitMs()) {
             return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the failover register does not answer"));
+        }
+        for (ServerId candidate : candidates()) {
+            if (isLate(candidate, nowMs)) {
+                return new Activity(RoleStatus.Condition.REFUSING, "writes wait: " + candidate + " was being promoted when it last answered, and may be active"
+                        + "; reconnect it, or make sure that it is down and run here: understudy promote --force");
+            }
         }
         return serviceNow(nowMs) instanceof ClientService.Refusing refusing
                 ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + refusing.reason())

@@ -39,6 +39,10 @@ final class ActiveWatch {
                 lostMs = NEVER;
                 ended = null;
             }
+            case Event.Received(ServerId from, Message.Follow question) when from.equals(epoch.active()) && question.isPromoting() -> {
+                heardMs = NEVER; // In a new epoch it goes on alone without a grace time.
+                ended = null;
+            }
             case Event.Received(ServerId from, Message.Follow question) when from.equals(epoch.active()) && hasLostRecords(question) -> mayHaveResumed = false;
             case Event.Connected(ServerId peer) when peer.equals(epoch.active()) -> mayHaveResumed = true;
             case Event.Disconnected(ServerId peer) when peer.equals(epoch.active()) -> {

@@ -15,6 +15,8 @@ final class Follower {
     boolean isStreaming;
     /** Whether it has asked where the logs part since it asked for records. It discards records until it asks for them again. */
     boolean isComparing;
+    /** Whether it has asked for evidence for its promotion, and has not followed since. It may be active. */
+    boolean isPromoting;
     /** Whether it lacks something that it had on disk, as it said. */
     boolean hasLost;
     /** Whether it is gone, and had proved nothing. */

@@ -111,10 +111,12 @@ final class Followers {
     /** Takes what a follower says. */
     void hear(ServerId from, Message message, long nowMs) {
         switch (message) {
-            case Message.Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) when isServed(replica) -> {
+            case Message.Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told, boolean isPromoting)
+                    when isServed(replica) && (!isPromoting || mayConsent(from)) -> {
                 // Records that arrived after the answer would not join its log, and make it compare again: for as long as writes go on.
                 if (followers.containsKey(from)) {
                     followers.get(from).isComparing = true;
+                    followers.get(from).isPromoting = isPromoting;
                 }
                 Position common = lastHeld(probes);
                 long reached = common == null ? probes.getFirst().index() - 1 : common.index();
@@ -154,6 +156,11 @@ final class Followers {
     /** Whether such a follower gets records here: a server that has lost something does not know what of the rest is committed. */
     private boolean isServed(boolean replica) {
         return isActive || replica && !self.hasLost();
+    }
+
+    /** A standby answers only the servers that it would ask before its own promotion. With an empty disk it knows none. */
+    private boolean mayConsent(ServerId candidate) {
+        return isActive || self.register().inSync().contains(candidate);
     }
 
     private Position lastHeld(List<Position> probes) {

@@ -19,8 +19,17 @@ public sealed interface Message {
      * @param replica whether it is only read from; a server that is not active answers replicas alone
      * @param told up to where the active server of this epoch has told it that everything is committed, or on disk: what that one lacks of it, it has
      *     lost; null when nothing is known
+     * @param isPromoting whether the answer is evidence for the sender's promotion. The receiver must assume that it succeeds, until the sender follows again
      */
-    record Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) implements Message {}
+    record Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told, boolean isPromoting) implements Message {
+        public Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) {
+            this(epoch, question, probes, replica, told, false);
+        }
+
+        Follow forPromotion(boolean asReplica) {
+            return new Follow(epoch, question, probes, asReplica, told, true);
+        }
+    }
 
     /**
      * The answer.

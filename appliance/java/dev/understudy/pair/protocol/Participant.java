@@ -139,7 +139,9 @@ public final class Participant {
             if (event instanceof Event.Received(ServerId from, Message.Copy request)) {
                 self.agree(from);
             } else if (event instanceof Event.Received(ServerId from, Message.Follow question)) {
-                if (question.probes().getLast().index() > 0) { // A server with an empty disk cannot know that it was never promoted.
+                if (question.isPromoting()) {
+                    self.withdrawAgreement(from);
+                } else if (question.probes().getLast().index() > 0) { // A server with an empty disk cannot know that it was never promoted.
                     self.agree(from);
                 }
                 if (self.isReturning() && self.members().contains(from)) {

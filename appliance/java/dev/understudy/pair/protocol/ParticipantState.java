@@ -240,6 +240,11 @@ final class ParticipantState {
         agreeing.add(other);
     }
 
+    /** Another server is being promoted. */
+    void withdrawAgreement(ServerId other) {
+        agreeing.remove(other);
+    }
+
     /** What another server said may not be so any more: it is not connected. */
     void disagree(ServerId other) {
         agreeing.remove(other);

@@ -254,6 +254,9 @@ final class PromotingRole implements Role {
                 yield new FollowingRole(self, null, connected, nowMs);
             }
             case Event.Rejoin rejoin -> new FollowingRole(self, null, connected, nowMs).step(rejoin, nowMs);
+            // Only a following server tells the candidate whether it lacks writes.
+            case Event.Received(ServerId from, Message.Follow follow) when follow.isPromoting() && warrant == Warrant.EVIDENCE ->
+                    stay(from + " is being promoted; for the outcome, run: understudy status", nowMs).step(event, nowMs);
             case Event.Connected(ServerId peer) -> {
                 ask(peer, nowMs);
                 yield this;
@@ -297,6 +300,9 @@ final class PromotingRole implements Role {
                     return told(committed, hearing, nowMs);
                 }
                 self.learn(committed.register()); // It may have dropped this server, and end before it answers.
+            }
+            case Event.Tick tick when warrant != Warrant.EVIDENCE && knowsLastActive() && nowMs - beganMs >= self.timing.retryMs() -> {
+                enter(new Phase.Reading(), nowMs); // The rivals' answers would only improve the basis.
             }
             case Event.Tick tick when nowMs - hearing.sinceMs() >= ASKING_LIMIT_MS -> {
                 if (isAnswered && warrant == Warrant.EVIDENCE && awaitsRival()) {
@@ -354,7 +360,7 @@ final class PromotingRole implements Role {
             questionMs = nowMs;
             isQuestionAnswered = false;
         }
-        self.send(peer, follow);
+        self.send(peer, phase instanceof Phase.Hearing ? follow.forPromotion(false) : follow);
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */
@@ -536,7 +542,7 @@ final class PromotingRole implements Role {
                 + self.activeWatch.heardMs().stream().mapToObj(ms -> " (" + Instant.ofEpochSecond(self.dateMs(ms) / 1_000) + ")").findAny().orElse("");
         return (knowsLastActive() || isAnswered
                 ? names(rivals.unanswered()) + " has not confirmed that it is still a backup, and may have been promoted and have acknowledged writes"
-                        + since + "; start it with this server as its source"
+                        + since + (awaitsRival() ? "; check it and the network" : "; start it with this server as its source")
                 : current.epoch().active() + ", which was active last, does not answer, and may have acknowledged writes without this server"
                         + since + "; start it")
                 + ", or make sure that it is down or has lost its data, and accept the loss with: understudy promote --force";

@@ -24,7 +24,7 @@ final class Rivals {
         long last = self.log.last().index();
         Message.Follow follow = new DivergenceSearch(self).ask(last, last);
         questions.add(follow.question());
-        self.send(peer, new Message.Follow(follow.epoch(), follow.question(), follow.probes(), true, follow.told()));
+        self.send(peer, follow.forPromotion(true));
     }
 
     /** Returns whether this is the peer's first answer. */

@@ -130,7 +130,7 @@ class RecorderTest {
         try (ServerProcess stale = ServerProcess.plan(ServerKind.PEER, directory).name("stale")
                 .database(DatabaseFile.create(ServerKind.PEER, directory, "stale", SCHEMA)).option("--sync-from=unix:" + directory.resolve("cut")).start()) {
             recorder = Recorded.start(directory.resolve("recorded.db"), source.remote() + "," + stale.remote());
-            recorder.awaitStatus("give --follow only the active server's address");
+            recorder.awaitStatus("give --follow one address that moves");
             assertTrue(recorder.ask("status").contains("NOT_RECORDING"));
         }
     }

@@ -30,7 +30,7 @@ public final class PeerMessageTarget implements FuzzTarget {
         Epoch epoch = new Epoch(2, new ServerId("a"));
         Register register = new Register(1, epoch, new TreeSet<>(Set.of(epoch.active(), new ServerId("b"))), position);
         byte[] record = Inputs.json("{'_date':1}");
-        Stream<Message> messages = Stream.of(new Message.Follow(epoch, 1, List.of(position), false, position),
+        Stream<Message> messages = Stream.of(new Message.Follow(epoch, 1, List.of(position), false, position, true),
                 new Message.Common(epoch, 1, null, true, List.of(new Ancestry.Branch(epoch, 0, 1, Ancestry.Basis.ASSUMED))),
                 new Message.Start(epoch, false, position), new Message.Copy(epoch, true), new Message.Held(epoch, position),
                 new Message.Records(epoch, position, List.of(new HashChain(position).next(record, 0, record.length)), 3),

@@ -75,6 +75,14 @@ class EvidenceTest extends ParticipantStage {
         take(new Event.Ended(B));
     }
 
+    private Message.Follow followQuestion() {
+        return new Message.Follow(server.epoch(), 7, List.of(log.at(5)), false, null);
+    }
+
+    private Message.Follow promotionQuestion(boolean asReplica) {
+        return followQuestion().forPromotion(asReplica);
+    }
+
     private static long questionTo(ServerId peer, List<Effect> effects) {
         return said(Message.Follow.class, effects.stream().filter(effect -> effect instanceof Effect.Send send && send.to().equals(peer)).toList()).question();
     }
@@ -208,10 +216,54 @@ class EvidenceTest extends ParticipantStage {
         follow(A, B, C);
         take(new Event.Connected(C));
         seeTheEnd();
-        Message.Follow question = new Message.Follow(EPOCH, 7, List.of(log.last()), true, null);
-        assertEquals(7, said(Message.Common.class, hear(C, question)).question());
+        assertEquals(7, said(Message.Common.class, hear(C, promotionQuestion(true))).question());
         take(PROMOTE);
-        assertFalse(has(Effect.Send.class, hear(C, question)));
+        assertFalse(has(Effect.Send.class, hear(C, promotionQuestion(true))));
+    }
+
+    @Test
+    void itDoesNotAnswerAServerThatItWouldNotAskItself() {
+        follow(A, B);
+        take(new Event.Connected(C));
+        assertFalse(has(Effect.Send.class, hear(C, promotionQuestion(true))));
+    }
+
+    @Test
+    void anEndIsNoEvidenceAfterThatServerHasAskedForItsOwnPromotion() {
+        follow(A, B);
+        said(Message.Common.class, hear(B, promotionQuestion(true)));
+        seeTheEnd();
+        assertRefused("b, which was active last, does not answer");
+    }
+
+    @Test
+    void theQuestionOfAPromotionWithdrawsTheConsentToResume() {
+        restart(register(3, 2, A, A, B, C));
+        take(new Event.Connected(B));
+        take(new Event.Connected(C));
+        hear(B, followQuestion());
+        assertEquals(server.register(), said(Message.Committed.class, hear(B, promotionQuestion(false))).register());
+        hear(C, followQuestion());
+        assertRefused("takes no writes until b answers");
+        hear(B, followQuestion());
+        assertActive(2, Basis.PROVEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anActiveServerThatHasAnsweredAPromotionDoesNotGoOnAlone(boolean isForced) {
+        restart(register(3, 2, A, A, B));
+        take(new Event.Connected(B));
+        hear(B, followQuestion());
+        hear(B, promotionQuestion(false));
+        take(new Event.Disconnected(B));
+        write();
+        runUnanswered(new Event.Durable(log.last()));
+        assertEquals(5, server.released());
+        assertEquals(RoleStatus.Condition.REFUSING, server.roleStatus(nowMs).condition());
+        run(isForced ? FORCE : new Event.Received(B, followQuestion()));
+        runUnanswered(new Event.Tick());
+        assertEquals(log.last().index(), server.released());
     }
 
     @Test

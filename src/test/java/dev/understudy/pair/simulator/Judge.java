@@ -310,8 +310,8 @@ final class Judge {
     }
 
     /**
-     * Whether a history with these promotions may lack a record. Where people decide, two servers can be active: the one that was replaced has not heard of
-     * it, or the other was promoted without evidence. Then the record must be kept until an operator chooses.
+     * Whether a history with these promotions may lack a record. Where people decide, two servers can acknowledge writes after a promotion without
+     * evidence, after a disk was replaced, or with async. Then the record must be kept until an operator chooses.
      */
     private boolean mayLack(List<Fork> past, Position position, Moment moment) {
         if (past.stream().anyMatch(fork -> fork.excuses(position, moment) || decides(fork, moment))) {
@@ -319,7 +319,8 @@ final class Judge {
         }
         Set<Position> other = isManual ? history(position) : Set.of();
         List<Fork> rivals = forks.stream().filter(fork -> other.contains(fork.position()) && !past.contains(fork)).toList();
-        return isManual && (isAnyForgotten || rivals.stream().anyMatch(Fork::isOverride) || past.stream().anyMatch(fork -> !other.contains(fork.position())
+        boolean maySplit = isManual && (isAnyForgotten || !isOrdinary() || policy instanceof CommitPolicy.Async);
+        return maySplit && (isAnyForgotten || rivals.stream().anyMatch(Fork::isOverride) || past.stream().anyMatch(fork -> !other.contains(fork.position())
                 && (fork.atMs() <= moment.atMs() + CROSSING_MS || fork.isOverride() && !rivals.isEmpty())));
     }
 

@@ -319,9 +319,12 @@ final class Judge {
         }
         Set<Position> other = isManual ? history(position) : Set.of();
         List<Fork> rivals = forks.stream().filter(fork -> other.contains(fork.position()) && !past.contains(fork)).toList();
-        boolean maySplit = isManual && (isAnyForgotten || !isOrdinary() || policy instanceof CommitPolicy.Async);
-        return maySplit && (isAnyForgotten || rivals.stream().anyMatch(Fork::isOverride) || past.stream().anyMatch(fork -> !other.contains(fork.position())
+        return maySplit() && (isAnyForgotten || rivals.stream().anyMatch(Fork::isOverride) || past.stream().anyMatch(fork -> !other.contains(fork.position())
                 && (fork.atMs() <= moment.atMs() + CROSSING_MS || fork.isOverride() && !rivals.isEmpty())));
+    }
+
+    private boolean maySplit() {
+        return isManual && (isAnyForgotten || !isOrdinary() || policy instanceof CommitPolicy.Async);
     }
 
     /** Whether a server's disk has everything that was acknowledged and that nobody has given up. */
@@ -429,11 +432,11 @@ final class Judge {
     }
 
     /**
-     * A server keeps its records, and asks a person to choose. With a shared register, only a restore or a force may lead to that, or a conversion that
-     * leaves two logs without a common record.
+     * A server keeps its records, and asks a person to choose. Only a restore or a force may lead to that, or a conversion that leaves two logs without a
+     * common record. Where people decide, so may async or a forgotten partner.
      */
     void asksForChoice(SimulatedServer server) {
-        if (!isManual && isOrdinary() && forced.isEmpty() && !(isAnyParentUnsure && !conversions.isEmpty())) {
+        if (!maySplit() && isOrdinary() && forced.isEmpty() && !(isAnyParentUnsure && !conversions.isEmpty())) {
             fail(server.id() + " needs a person after an ordinary failover");
         }
     }

@@ -131,9 +131,9 @@ class SiteChangesIT {
         site.apply("nb2", "nb1");
         assertServes(PAIR, PAIR);
 
-        // The rebuilt server must not become active beside its stopped partner.
-        site.run("nb2", "systemctl stop 'understudy@*'");
+        // The rebuilt server must not become active beside its stopped partner. It stops first, so that it acknowledges nothing alone.
         site.run("nb1", WIPE);
+        site.run("nb2", "systemctl stop 'understudy@*'");
         site.apply("nb1", "nb2");
         site.run("nb2", "understudy promote --force -t ovn-nb && understudy promote --force -t ovn-sb");
         assertServes(PAIR, PAIR);

@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
 /** Servers on the loopback that have one database in common, called by numbers from 0. */
 final class Cluster implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final int PATIENT_TIMER_MS = 5_000;
+    static final int PATIENT_TIMER_MS = 5_000;
 
     private final Path directory;
     private final List<Member> members = new ArrayList<>();

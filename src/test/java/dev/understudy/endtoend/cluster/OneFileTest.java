@@ -136,24 +136,38 @@ class OneFileTest {
         }
     }
 
+    /**
+     * The followers lose the entry as a power cut would, before they have synced it. Freezing them would not do: the leader stores an entry while it sends it,
+     * and it sends nothing while a heartbeat is unanswered.
+     */
     @Test
     void transactionsThatWereNeverCommittedSoonLeaveTheFile() throws Exception {
-        try (Cluster cluster = Cluster.ofPatientLedger(directory, 3)) {
+        try (Cluster cluster = Cluster.withSickDisks(directory, 3, Cluster.PATIENT_TIMER_MS)) {
             int leader = cluster.leader();
             List<Integer> others = List.of((leader + 1) % 3, (leader + 2) % 3);
             Path file = cluster.member(leader).file();
-            others.forEach(other -> Program.of("kill", "-STOP", Long.toString(cluster.server(other).pid())).output());
+            cluster.write(leader, 1, 1);
+            Map<Path, byte[]> synced = new LinkedHashMap<>();
+            for (int other : others) {
+                Waiting.until(Cluster.LIMIT, () -> cluster.entries(other).size() == 1, cluster.server(other)::tail);
+                cluster.disk(other).hang();
+                synced.put(cluster.member(other).file(), Files.readAllBytes(cluster.member(other).file()));
+            }
             try (JsonRpcClient client = cluster.server(leader).connect()) {
                 client.request("transact", Json.of("['Ledger',{'op':'insert','table':'Entry','row':{'writer':777777,'serial':1}}]"));
                 Waiting.until(Cluster.LIMIT, () -> Files.readString(file).contains("\"writer\":777777"), () -> cluster.server(leader).tail());
                 cluster.server(leader).kill();
             }
-            others.forEach(other -> cluster.server(other).kill());
+            for (int other : others) {
+                cluster.server(other).kill();
+                cluster.disk(other).heal();
+                Files.write(cluster.member(other).file(), synced.get(cluster.member(other).file()));
+            }
             cluster.start(others.getFirst(), others.getLast());
-            cluster.write(cluster.leader(), 1, 1);
+            cluster.write(cluster.leader(), 1, 2);
             cluster.server(leader).start();
             Waiting.until(Cluster.LIMIT, () -> !Files.readString(file).contains("\"writer\":777777"), () -> cluster.server(leader).tail());
-            assertEquals(Set.of(new Ledger.Entry(1, 1)), entriesOfCopy(ServerKind.PEER, file));
+            assertEquals(Set.of(new Ledger.Entry(1, 1), new Ledger.Entry(1, 2)), entriesOfCopy(ServerKind.PEER, file));
         }
     }
 

@@ -117,6 +117,8 @@ final class ActiveRole implements Role {
                 }
                 yield this;
             }
+            // The pending proposal may drop the candidate or hand over, so an answer would not bind this server. The candidate asks again.
+            case Event.Received(ServerId from, Message.Follow question) when question.isPromoting() && proposed != null -> this;
             case Event.Received(ServerId from, Message message) -> {
                 followers.hear(from, message, nowMs);
                 yield this;
@@ -124,6 +126,10 @@ final class ActiveRole implements Role {
             case Event.Answered(Register current, long asked) -> answered(current, asked, nowMs);
             case Event.SwitchOver(ServerId target) -> switchOver(target, nowMs);
             case Event.Promote(boolean force, String reason) when force && mayBeOvertaken(nowMs) -> PromotingRole.renew(self, connected, reason, nowMs);
+            case Event.Promote(boolean force, String reason) when force -> {
+                candidates().stream().filter(server -> isLate(server, nowMs)).forEach(server -> followers.of(server).isPromoting = false);
+                yield this;
+            }
             case Event.Demote demote -> {
                 if (!isResigning) {
                     isResigning = true;
@@ -333,6 +339,10 @@ final class ActiveRole implements Role {
                 ServerId target = register.epoch().active();
                 self.branch(new Ancestry.Branch(register.epoch(), self.log.last().index(), 0, Ancestry.Basis.PROVEN));
                 self.say("handed over to " + target);
+                if (self.isAlone()) { // Otherwise another backup could take the end of this process for evidence while the successor takes over.
+                    self.partners().stream().filter(server -> connected.contains(server) && !server.equals(target))
+                            .forEach(server -> self.send(server, new Message.Superseded(self.seen())));
+                }
                 return new FollowingRole(self, target, connected, new Message.HandOver(self.seen(), register, self.log.last()), nowMs);
             }
             if (self.isAlone()) { // A backup that was dropped must hear of it before anything is acknowledged without it.

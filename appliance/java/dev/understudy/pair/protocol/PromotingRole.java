@@ -9,6 +9,7 @@ import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,7 +77,9 @@ final class PromotingRole implements Role {
     private long branchMs;
     /** Whether the options, and not a command, have this server begin an epoch. */
     private boolean isConfigured;
-    /** Whether the server that was active last has answered this one's question, so that what it says next is current. */
+    /** The questions of this promotion to the server that was active last. */
+    private final Set<Long> ownQuestions = new HashSet<>();
+    /** Whether that server has answered one of them, so that what it says next is current. */
     private boolean isAnswered;
     /** The last question to the server that was active last, and when it was asked. */
     private long question;
@@ -277,7 +280,7 @@ final class PromotingRole implements Role {
             case Event.Connected(ServerId peer) -> ask(peer, nowMs);
             case Event.Ended ended when knowsLastActive() && !awaitsRival() -> enter(new Phase.Reading(), nowMs);
             case Event.Received(ServerId from, Message.Common common) when from.equals(active) -> {
-                isAnswered = true;
+                isAnswered |= ownQuestions.contains(common.question());
                 isQuestionAnswered |= common.question() == question;
             }
             case Event.Received(ServerId from, Message.Common common) -> {
@@ -291,12 +294,10 @@ final class PromotingRole implements Role {
             }
             case Event.Received(ServerId from, Message.Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long upTo))
                     when from.equals(active) && before.equals(self.log.last()) -> self.add(new Effect.Append(entries));
-            case Event.Received(ServerId from, Message.Held(Epoch epoch, Position end)) when from.equals(active) -> {
-                isAnswered = true;
-                phase = new Phase.Hearing(active, end, hearing.asked(), hearing.sinceMs());
-            }
+            case Event.Received(ServerId from, Message.Held(Epoch epoch, Position end)) when from.equals(active) ->
+                    phase = new Phase.Hearing(active, end, hearing.asked(), hearing.sinceMs());
             case Event.Received(ServerId from, Message.Committed committed) when from.equals(active) -> {
-                if (isAnswered) {
+                if (isAnswered || hearing.end() != null) {
                     return told(committed, hearing, nowMs);
                 }
                 self.learn(committed.register()); // It may have dropped this server, and end before it answers.
@@ -329,6 +330,8 @@ final class PromotingRole implements Role {
         } else if (self.register().isAfter(committed.register())) {
             return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced"
                     + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
+        } else if (!isAnswered) {
+            self.learn(committed.register()); // This may be the late reply to an earlier request, so it is no evidence.
         } else if (committed.isSure() ? committed.index() <= last.index() && isQuestionAnswered && nowMs - questionMs < self.timing.retryMs()
                 : self.hasCaughtUp() || hearing.end() != null && self.log.hasHad(hearing.end())) {
             self.learn(committed.register());
@@ -354,13 +357,20 @@ final class PromotingRole implements Role {
             rivals.ask(peer);
             return;
         }
-        Message.Follow follow = new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index());
+        Message.Follow follow = followQuestion();
         if (phase instanceof Phase.Hearing) {
             question = follow.question();
+            ownQuestions.add(question);
             questionMs = nowMs;
             isQuestionAnswered = false;
+            // A server that is no longer active returns the question's number only to a replica, and its state only to a backup.
+            self.send(peer, follow.forPromotion(true));
         }
         self.send(peer, phase instanceof Phase.Hearing ? follow.forPromotion(false) : follow);
+    }
+
+    private Message.Follow followQuestion() {
+        return new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index());
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */
@@ -426,6 +436,9 @@ final class PromotingRole implements Role {
             }
             case Event.Failed(String failure) -> {
                 self.warn("promotion failed: " + failure);
+                if (mayGoBack() && !ownQuestions.isEmpty()) {
+                    self.send(self.seen().active(), followQuestion()); // It waits for the outcome, and a broken server does not follow.
+                }
                 yield FollowingRole.broken(self, connected, failure, nowMs);
             }
             case Event.Tick tick -> {
@@ -447,12 +460,15 @@ final class PromotingRole implements Role {
         };
     }
 
-    /** As long as the register has not answered, this server may go back: had it crashed, it would be a backup, too, whatever the register says now. */
     private Role callOff(long nowMs) {
         isCalledOff = true;
         self.setDemoted(true);
-        boolean mayGoBack = phase instanceof Phase.Hearing || phase instanceof Phase.Reading || phase instanceof Phase.Proposed;
-        return mayGoBack ? new FollowingRole(self, null, connected, nowMs) : this;
+        return mayGoBack() ? new FollowingRole(self, null, connected, nowMs) : this;
+    }
+
+    /** As long as the register has not answered, this server may go back: had it crashed, it would be a backup, too, whatever the register says now. */
+    private boolean mayGoBack() {
+        return phase instanceof Phase.Hearing || phase instanceof Phase.Reading || phase instanceof Phase.Proposed;
     }
 
     private Role answered(Register current, long nowMs) {
@@ -516,11 +532,12 @@ final class PromotingRole implements Role {
         return isInSync(current) && knowsLastActive() && rivals.unanswered().isEmpty();
     }
 
-    /** Whether it is known that the server that was active last has acknowledged nothing without this one. */
+    /**
+     * Whether it is known that the server that was active last has acknowledged nothing without this one. The policy sync-strict does not prove that: the
+     * server may have another policy, or another backup.
+     */
     private boolean knowsLastActive() {
-        boolean isStrict = self.policy() instanceof CommitPolicy.SyncStrict && self.partners().size() == 1;
-        return isTold || self.mayKnowRegister()
-                && (!self.isAlone() || self.seen().active().equals(self.id) || self.activeWatch.hasEnded() || isStrict);
+        return isTold || self.mayKnowRegister() && (!self.isAlone() || self.seen().active().equals(self.id) || self.activeWatch.hasEnded());
     }
 
     /** Whether a rival that has not answered yet is connected, and so may still do that. */

@@ -83,10 +83,6 @@ class EvidenceTest extends ParticipantStage {
         return followQuestion().forPromotion(asReplica);
     }
 
-    private static long questionTo(ServerId peer, List<Effect> effects) {
-        return said(Message.Follow.class, effects.stream().filter(effect -> effect instanceof Effect.Send send && send.to().equals(peer)).toList()).question();
-    }
-
     private void confirm(ServerId standby, List<Effect> asked) {
         run(new Event.Received(standby, new Message.Common(server.epoch(), questionTo(standby, asked), log.last(), true, List.of())));
     }
@@ -162,7 +158,7 @@ class EvidenceTest extends ParticipantStage {
     @Test
     void anActiveServerThatAnswersSaysWhoIsInSync() {
         follow(A, B);
-        long question = said(Message.Follow.class, take(PROMOTE)).question();
+        long question = questionTo(B, take(PROMOTE));
         run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
         assertEquals(RoleStatus.Role.PROMOTING, server.role(), "that may have been under way for long");
         hear(B, new Message.Common(EPOCH, question, log.last(), false, List.of()));
@@ -173,7 +169,7 @@ class EvidenceTest extends ParticipantStage {
     @Test
     void aDelayedAnswerIsNoEvidence() {
         follow(A, B);
-        long question = said(Message.Follow.class, take(PROMOTE)).question();
+        long question = questionTo(B, take(PROMOTE));
         nowMs += timing.retryMs();
         hear(B, new Message.Common(EPOCH, question, log.last(), false, List.of()));
         run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
@@ -181,12 +177,11 @@ class EvidenceTest extends ParticipantStage {
     }
 
     @Test
-    void withSyncStrictThePartnerCannotHaveGoneOnAlone() {
+    void theOwnPolicySaysNothingOfThePartner() {
         policy = new CommitPolicy.SyncStrict(1);
         follow(A, B);
         take(new Event.Disconnected(B));
-        run(PROMOTE);
-        assertActive(3, Basis.PROVEN);
+        assertRefused("b, which was active last, does not answer");
     }
 
     @Test

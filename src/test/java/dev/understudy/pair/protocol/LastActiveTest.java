@@ -29,6 +29,11 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Answered(server.register(), nowMs));
     }
 
+    /** B returns the number of the question. */
+    private void confirm(List<Effect> asked) {
+        hear(B, new Message.Common(EPOCH, questionTo(B, asked), log.last(), true, List.of()));
+    }
+
     /** B says up to where it has records, and what it knows of the register. */
     private void answer(long end, Register register) {
         hear(B, new Message.Held(register.epoch(), position(1, end)));
@@ -53,7 +58,7 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void itIsLookedForWhereItWasFoundAndAsked() {
         assertEquals(new TreeSet<>(List.of("tcp:b")), only(Effect.Seek.class, take(new Event.Promote(false, "operator"))).remotes());
-        assertEquals(EPOCH, said(Message.Follow.class, take(new Event.Connected(B))).epoch());
+        confirm(take(new Event.Connected(B)));
         answer(5, register(3, 2, B, A, B));
         assertPromoted();
     }
@@ -63,7 +68,7 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Connected(B));
         List<Effect> effects = take(new Event.Promote(false, "operator"));
         assertFalse(has(Effect.Seek.class, effects));
-        said(Message.Follow.class, effects);
+        confirm(effects);
         answer(5, register(3, 2, B, A, B));
         assertPromoted();
     }
@@ -93,7 +98,7 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whatOnlyItHasIsFetchedFirst() {
         take(new Event.Connected(B));
-        take(new Event.Promote(false, "operator"));
+        confirm(take(new Event.Promote(false, "operator")));
         Register register = register(3, 2, B, A, B);
         hear(B, new Message.Held(EPOCH, position(1, 8)));
         assertEquals(log.last(), said(Message.Start.class, hear(B, new Message.Committed(EPOCH, 5, false, register))).from());
@@ -111,7 +116,7 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whoCannotSendWhatOnlyItHasIsToBePromotedInstead() {
         take(new Event.Connected(B));
-        take(new Event.Promote(false, "operator"));
+        confirm(take(new Event.Promote(false, "operator")));
         answer(8, register(3, 2, B, A, B));
         List<Effect> effects = giveUp();
         assertTrue(effects.toString().contains("promote b instead"), effects::toString);
@@ -122,8 +127,7 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whoDoesNotSayWhatItHasIsNotBelieved() {
         take(new Event.Connected(B));
-        take(new Event.Promote(false, "operator"));
-        hear(B, new Message.Common(EPOCH, 0, log.last(), false, List.of()));
+        confirm(take(new Event.Promote(false, "operator")));
         hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
         giveUp();
         assertEquals(RoleStatus.Role.BACKUP, server.role());
@@ -160,8 +164,7 @@ class LastActiveTest extends ParticipantStage {
     void whoFollowsItMustCatchUpFirst() {
         Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
         said(Message.Start.class, hear(B, new Message.Common(EPOCH, question.question(), log.last(), false, List.of())));
-        take(new Event.Promote(false, "operator"));
-        hear(B, new Message.Common(EPOCH, 0, log.last(), false, List.of()));
+        confirm(take(new Event.Promote(false, "operator")));
         hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
         giveUp();
         assertEquals(RoleStatus.Role.BACKUP, server.role());

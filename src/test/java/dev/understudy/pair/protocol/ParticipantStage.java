@@ -13,6 +13,7 @@ import dev.understudy.store.record.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** A participant, its log, and somebody who carries out what it says. */
 abstract class ParticipantStage {
@@ -119,6 +120,14 @@ abstract class ParticipantStage {
                 .map(effect -> type.cast(((Effect.Send) effect).message())).toList();
         assertEquals(1, found.size(), () -> type.getSimpleName() + " in " + effects);
         return found.getFirst();
+    }
+
+    /** The number of the question to a peer. A promotion sends it twice to the last active server. */
+    static long questionTo(ServerId peer, List<Effect> effects) {
+        List<Long> numbers = effects.stream().flatMap(effect -> effect instanceof Effect.Send(ServerId to, Message.Follow follow) && to.equals(peer)
+                ? Stream.of(follow.question()) : Stream.empty()).distinct().toList();
+        assertEquals(1, numbers.size(), effects::toString);
+        return numbers.getFirst();
     }
 
     /** Makes the server active in epoch 2, alone in sync, with its fork on disk. */

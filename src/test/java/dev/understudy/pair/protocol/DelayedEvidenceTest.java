@@ -1,0 +1,241 @@
+package dev.understudy.pair.protocol;
+
+import static dev.understudy.pair.protocol.ParticipantStage.A;
+import static dev.understudy.pair.protocol.ParticipantStage.B;
+import static dev.understudy.pair.protocol.ParticipantStage.C;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.understudy.serve.role.ClientService;
+import dev.understudy.serve.role.CommitPolicy;
+import dev.understudy.serve.role.Register;
+import dev.understudy.serve.role.RoleStatus;
+import dev.understudy.serve.role.ServerId;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Manual promotions among several participants, on ordered links that a test can delay. */
+class DelayedEvidenceTest {
+    private static final Event PROMOTE = new Event.Promote(false, "operator");
+
+    private record Link(ServerId from, ServerId to) {}
+
+    private final Map<ServerId, Node> nodes = new TreeMap<>();
+    private final Map<Link, ArrayDeque<Message>> links = new LinkedHashMap<>();
+    private final Set<Link> delayed = new HashSet<>();
+    private CommitPolicy policy = new CommitPolicy.Sync(1);
+    private long timeMs = 10_000;
+
+    private final class Node extends ParticipantStage {
+        final ServerId id;
+        final ArrayDeque<Event> mailbox = new ArrayDeque<>();
+
+        Node(ServerId id) {
+            this.id = id;
+        }
+
+        void boot() {
+            server = new Participant(new Settings(id, policy, timing, false, InitialRole.PARTNER), log, facts, timeMs, 1_800_000_000_000L);
+            nodes.put(id, this);
+            run(new Event.Durable(log.last()));
+        }
+
+        void run(Event... events) {
+            mailbox.addAll(List.of(events));
+            while (!mailbox.isEmpty()) {
+                nowMs = timeMs;
+                take(mailbox.poll()).forEach(this::carryOut);
+            }
+        }
+
+        private void carryOut(Effect effect) {
+            switch (effect) {
+                case Effect.ReadRegister _ -> mailbox.add(new Event.Answered(server.register(), timeMs));
+                case Effect.Propose(Register next) -> mailbox.add(new Event.Answered(next, timeMs));
+                case Effect.Serve(ClientService.Draining _) -> mailbox.add(new Event.Drained(log.last()));
+                case Effect.AppendFork _, Effect.Append _ -> mailbox.add(new Event.Durable(log.last()));
+                case Effect.Send(ServerId to, Message message) when links.containsKey(new Link(id, to)) -> links.get(new Link(id, to)).add(message);
+                default -> { }
+            }
+        }
+
+        /** Returns whether a client's write is acknowledged within a second. */
+        boolean acknowledges() {
+            if (!(service instanceof ClientService.Active)) {
+                return false;
+            }
+            log.add(100 + id.name().charAt(0), 1);
+            long index = log.last().index();
+            run(new Event.Written(log.last()), new Event.Durable(log.last()));
+            pass(1_000);
+            return server.role() == RoleStatus.Role.ACTIVE && server.released() >= index;
+        }
+    }
+
+    private Node create(ServerId id, ServerId... inSync) {
+        Register register = ParticipantStage.register(3, 2, A, inSync);
+        Node node = new Node(id);
+        node.log.add(1, 5);
+        node.facts = new PersistentFacts(register.epoch(), register, register.epoch(), new TreeSet<>(register.inSync()), node.log.last(), register.epoch(), 1,
+                false, false);
+        node.boot();
+        return node;
+    }
+
+    /** Server a is active, and the others follow it in sync. */
+    private void begin(ServerId... ids) {
+        for (ServerId id : ids) {
+            create(id, ids);
+        }
+        for (int i = 0; i < ids.length; i++) {
+            for (int j = i + 1; j < ids.length; j++) {
+                connect(ids[i], ids[j]);
+            }
+        }
+        pass(3_000);
+        assertTrue(nodes.get(A).acknowledges());
+    }
+
+    private void connect(ServerId one, ServerId other) {
+        links.put(new Link(one, other), new ArrayDeque<>());
+        links.put(new Link(other, one), new ArrayDeque<>());
+        nodes.get(one).run(new Event.Connected(other));
+        nodes.get(other).run(new Event.Connected(one));
+    }
+
+    private void disconnect(ServerId one, ServerId other) {
+        links.remove(new Link(one, other));
+        links.remove(new Link(other, one));
+        nodes.get(one).run(new Event.Disconnected(other));
+        nodes.get(other).run(new Event.Disconnected(one));
+    }
+
+    private void deliver() {
+        for (boolean isBusy = true; isBusy;) {
+            isBusy = false;
+            for (Link link : List.copyOf(links.keySet())) {
+                if (!delayed.contains(link) && nodes.containsKey(link.to()) && !links.get(link).isEmpty()) {
+                    nodes.get(link.to()).run(new Event.Received(link.from(), links.get(link).poll()));
+                    isBusy = true;
+                }
+            }
+        }
+    }
+
+    private void pass(long ms) {
+        deliver();
+        for (long end = timeMs + ms; timeMs < end;) {
+            timeMs += 50;
+            nodes.values().forEach(node -> node.run(new Event.Tick()));
+            deliver();
+        }
+    }
+
+    @Test
+    void aLateAnswerOfARestartedServerIsNoEvidence() {
+        begin(A, B);
+        Node a = nodes.get(A);
+        Node b = nodes.get(B);
+        disconnect(A, B);
+        a.boot();
+        pass(2_500);
+        delayed.add(new Link(A, B));
+        connect(A, B);
+        pass(600);
+        assertTrue(a.acknowledges(), "a has resumed, and has dropped b");
+        b.run(PROMOTE);
+        delayed.clear();
+        pass(2_500);
+        assertEquals(RoleStatus.Role.BACKUP, b.server.role(), "b lacks an acknowledged write");
+    }
+
+    @Test
+    void theEndOfAServerThatHasHandedOverIsNoEvidenceForAThirdOne() {
+        begin(A, B, C);
+        Node b = nodes.get(B);
+        delayed.add(new Link(A, C));
+        nodes.get(A).run(new Event.SwitchOver(C));
+        nodes.remove(A);
+        deliver();
+        b.run(new Event.Disconnected(A), new Event.Ended(A), PROMOTE);
+        pass(2_500);
+        assertEquals(RoleStatus.Role.BACKUP, b.server.role());
+        delayed.clear();
+        pass(1_000);
+        assertTrue(nodes.get(C).acknowledges());
+    }
+
+    @Test
+    void theAdvisedForceReleasesWritesWithSyncStrict() {
+        policy = new CommitPolicy.SyncStrict(1);
+        begin(A, B, C);
+        Node a = nodes.get(A);
+        nodes.get(B).run(PROMOTE);
+        deliver();
+        disconnect(A, B);
+        disconnect(B, C);
+        nodes.remove(B);
+        pass(5_000);
+        assertTrue(a.server.roleStatus(timeMs).state().endsWith("run here: understudy promote --force"));
+        a.run(new Event.Promote(true, "operator"));
+        pass(5_000);
+        assertTrue(a.acknowledges(), "c is in sync and connected");
+    }
+
+    @Test
+    void aFailedPromotionReleasesTheActiveServer() {
+        begin(A, B);
+        nodes.get(B).run(PROMOTE);
+        deliver();
+        nodes.get(B).run(new Event.Failed("the disk has failed"));
+        pass(5_000);
+        assertTrue(nodes.get(A).acknowledges(), "b is connected, and is a backup");
+    }
+
+    @Test
+    void aServerThatIsDroppingAStandbyDoesNotConfirmIt() {
+        begin(A, B);
+        Node a = nodes.get(A);
+        Node b = nodes.get(B);
+        delayed.add(new Link(B, A));
+        pass(1_700);
+        links.get(new Link(B, A)).clear(); // As if b had been paused, and had not sent these reports.
+        timeMs += 300;
+        b.run(PROMOTE);
+        // The question and a second tick are in the mailbox before the register's answer to the first tick.
+        a.nowMs = timeMs;
+        List<Effect> proposal = a.take(new Event.Tick());
+        a.run(new Event.Received(B, links.get(new Link(B, A)).poll()));
+        timeMs += 250;
+        a.run(new Event.Tick());
+        proposal.forEach(a::carryOut);
+        a.run();
+        deliver();
+        assertTrue(a.acknowledges());
+        assertFalse(b.acknowledges());
+    }
+
+    @Test
+    void syncStrictIsNoEvidenceOnceAThirdServerHasJoined() {
+        policy = new CommitPolicy.SyncStrict(1);
+        begin(A, B);
+        Node a = nodes.get(A);
+        Node b = nodes.get(B);
+        disconnect(A, B);
+        create(C, A, B);
+        connect(A, C);
+        pass(3_000);
+        assertTrue(a.acknowledges());
+        b.run(PROMOTE);
+        pass(2_500);
+        assertEquals(RoleStatus.Role.BACKUP, b.server.role(), "b lacks an acknowledged write");
+    }
+}

@@ -55,6 +55,12 @@ record() {
 }
 serve /var/lib/theirs/back.db
 record heir
+# It refuses the place of a server that it has not recorded.
+ovsdb-tool create /var/lib/theirs/other.db "$schema"
+/usr/sbin/ovsdb-server /var/lib/theirs/other.db --remote=punix:/run/theirs/other.sock --unixctl=/run/theirs/other.ctl --detach
+if understudy migrate heir --control=/run/theirs/other.ctl 2> /run/theirs/refusal; then exit 1; fi
+grep 'records tcp:127.0.0.1:6641, which is not the old server' /run/theirs/refusal
+ovs-appctl -t /run/theirs/other.ctl exit
 understudy migrate heir --control=/run/theirs/db.ctl
 ovs-appctl -t /run/theirs/db.ctl exit
 understudy undo -t heir "$(cat /run/theirs/heir.id)" --yes

@@ -5,11 +5,14 @@ import dev.understudy.cli.TextFiles;
 import dev.understudy.cli.instance.TlsArguments;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Turns a recorder into the backup with which a live migration starts. Its database file and its archive stay. */
 final class RecorderHandover {
     private static final String FOLLOW = "--follow=";
+    private static final Set<String> CLIENT_TLS = Set.of("private-key", "certificate", "ca-cert");
 
     private final Target target;
     private final List<String> lines;
@@ -37,11 +40,25 @@ final class RecorderHandover {
             throw new FatalException("instance " + target.name + " does not record " + database + " with the old server's schema"
                     + "; check --control, and run: understudy status -t " + target.name);
         }
+        requireRecorded(source, database);
         isReleased = true;
         target.systemctl("stop", target.unit());
         TextFiles.write(target.configuration, Stream.concat(lines.stream().filter(line -> !isOfRecorder(line.strip())),
                 Stream.of("--archive").filter(option -> target.arguments().stream().noneMatch(word -> word.equals(option) || word.startsWith(option + "="))))
                 .toList());
+    }
+
+    /** Otherwise a later undo or restore would write another database's rows. Each process gives its rows in {@code _Server} random UUIDs. */
+    private void requireRecorded(String source, String database) {
+        String followed = target.arguments().stream().filter(word -> word.startsWith(FOLLOW)).toList().getLast().substring(FOLLOW.length());
+        String query = "[\"_Server\",{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"_uuid\"],\"where\":[[\"name\",\"==\",\"" + database + "\"]]}]";
+        Map<String, String> tls = TlsArguments.find(target.arguments());
+        tls.keySet().retainAll(CLIENT_TLS);
+        String[] ofRecorder = Stream.concat(TlsArguments.words(tls).stream(), Stream.of("transact", followed, query)).toArray(String[]::new);
+        if (!target.client("transact", source, query).equals(target.client(ofRecorder))) {
+            throw new FatalException("instance " + target.name + " records " + followed + ", which is not the old server"
+                    + "; check --control, or migrate to a new instance without this history");
+        }
     }
 
     /** A replica could not be promoted, and the lists of certificates require each other and a key. */

@@ -76,8 +76,7 @@ public final class SourceCheck {
         } else if (staysWithCluster && seen.clusterId() != null && row.schema() != null && !seen.clusterId().equals(row.clusterId())) {
             return otherCluster(seen.clusterId());
         } else if (staysWithCluster && hasSeveralRemotes && row.model().equals(SourceRow.STANDALONE)) {
-            return "database server is not in a cluster, and may be a stale backup; give --follow one address that moves with the active server"
-                    + ", or run an Understudy pair with --pair-model=clustered";
+            return "database server is not in a cluster, and may be a stale backup";
         }
         String obstacle = row.obstacle(seen.index());
         if (obstacle == null && row.index() != null) {

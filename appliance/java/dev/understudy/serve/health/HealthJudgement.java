@@ -497,7 +497,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                         obstacle.contains("has stale data") || obstacle.contains("is not in cluster")
                                 ? retries.then("if the source was rebuilt or restored on purpose, stop the recorder, and start it again after", "rm",
                                         recorder.mark().toString())
-                                : retries.then(connectionTest(recorder.source())));
+                                : obstacle.contains("may be a stale backup")
+                                        ? Remedy.of("give --follow one address that moves with the active server, and restart the recorder"
+                                                + "; or run an Understudy pair with --pair-model=clustered")
+                                        : retries.then(connectionTest(recorder.source())));
             }
             return obstacle == null;
         }

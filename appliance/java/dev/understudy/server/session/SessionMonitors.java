@@ -210,13 +210,13 @@ final class SessionMonitors {
     }
 
     /**
-     * Disconnects a network client that monitors a database which sends clients away, if it watches {@code _Server} and so knows how to try another server.
-     * Returns whether it did.
+     * Disconnects a client that monitors a database which sends clients away, if it watches {@code _Server} and so knows how to try another server.
+     * On a UNIX socket, only a relay or recorder is disconnected, so that an operator's tools still work. Returns whether it did.
      */
     boolean leaveStaleCopy() {
         ServedDatabase stale = watches.groups().stream().map(group -> group.database).filter(database -> database.model().sendsClientsAway())
                 .findAny().orElse(null);
-        if (stale == null || !watchesServer() || connection.isUnix()) {
+        if (stale == null || !watchesServer() || connection.isUnix() && !eachTransaction) {
             return false;
         }
         sendAway("this backup of " + stale.name() + " has no active server, so its data may be out of date");

@@ -196,6 +196,18 @@ class PairIndexTest {
     }
 
     @Test
+    void aRecorderOnTheSocketOfABackupWithoutActiveServerIsNotRecording() throws IOException {
+        startPair();
+        try (Recorded recorder = Recorded.start(directory.resolve("recorded.db"), "unix:" + b.socket())) {
+            recorder.awaitStatus(NAME + ": ok");
+            a.kill();
+            recorder.awaitStatus("NOT_RECORDING");
+            b.control("understudy/promote", "--force");
+            recorder.awaitStatus(NAME + ": ok");
+        }
+    }
+
+    @Test
     void bothServersShowOneRisingIndexThroughEveryChange() throws IOException {
         startPair();
         startClient();

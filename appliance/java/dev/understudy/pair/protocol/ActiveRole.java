@@ -125,11 +125,7 @@ final class ActiveRole implements Role {
             }
             case Event.Answered(Register current, long asked) -> answered(current, asked, nowMs);
             case Event.SwitchOver(ServerId target) -> switchOver(target, nowMs);
-            case Event.Promote(boolean force, String reason) when force && mayBeOvertaken(nowMs) -> PromotingRole.renew(self, connected, reason, nowMs);
-            case Event.Promote(boolean force, String reason) when force -> {
-                candidates().stream().filter(server -> isLate(server, nowMs)).forEach(server -> followers.of(server).isPromoting = false);
-                yield this;
-            }
+            case Event.Promote(boolean force, String reason) when force && mayBeOvertaken(nowMs) -> overtake(reason, nowMs);
             case Event.Demote demote -> {
                 if (!isResigning) {
                     isResigning = true;
@@ -160,9 +156,23 @@ final class ActiveRole implements Role {
         return next;
     }
 
-    /** Whether a partner that is away may have begun a later epoch. With sync-strict, a new one would release the writes that wait for a backup. */
+    /** Whether a partner that is away may have begun a later epoch. */
     private boolean mayBeOvertaken(long nowMs) {
-        return self.isAlone() && !isLeaving() && !self.hearsAll(nowMs) && !(self.policy() instanceof CommitPolicy.SyncStrict);
+        return self.isAlone() && !isLeaving() && !self.hearsAll(nowMs);
+    }
+
+    /** Begins an epoch after those of the absent partners. With sync-strict and too few backups, that would release the writes that wait for one. */
+    private Role overtake(String reason, long nowMs) {
+        if (!(self.policy() instanceof CommitPolicy.SyncStrict(int backups))) {
+            return PromotingRole.renew(self, connected, Set.of(), reason, nowMs);
+        }
+        Set<ServerId> kept = new TreeSet<>(register.inSync());
+        kept.removeIf(server -> server.equals(self.id) || isLate(server, nowMs) || followers.of(server).hasLost);
+        if (kept.size() >= backups && proposed == null) {
+            return PromotingRole.renew(self, connected, kept, reason, nowMs);
+        }
+        candidates().stream().filter(server -> isLate(server, nowMs)).forEach(server -> followers.of(server).isPromoting = false);
+        return this;
     }
 
     /** Releases what rule 1 allows, and tells those who follow. */
@@ -332,6 +342,9 @@ final class ActiveRole implements Role {
     /** Takes what the register says. If that has forgotten everything, just now, nobody else can have been promoted. */
     private Role answered(Register current, long asked, long nowMs) {
         if (proposed != null && current.equals(proposed)) {
+            if (self.isAlone() && isHandingOver()) {
+                withdrawEvidence();
+            }
             register = proposed;
             proposed = null;
             self.learn(register);
@@ -339,10 +352,6 @@ final class ActiveRole implements Role {
                 ServerId target = register.epoch().active();
                 self.branch(new Ancestry.Branch(register.epoch(), self.log.last().index(), 0, Ancestry.Basis.PROVEN));
                 self.say("handed over to " + target);
-                if (self.isAlone()) { // Otherwise another backup could take the end of this process for evidence while the successor takes over.
-                    self.partners().stream().filter(server -> connected.contains(server) && !server.equals(target))
-                            .forEach(server -> self.send(server, new Message.Superseded(self.seen())));
-                }
                 return new FollowingRole(self, target, connected, new Message.HandOver(self.seen(), register, self.log.last()), nowMs);
             }
             if (self.isAlone()) { // A backup that was dropped must hear of it before anything is acknowledged without it.
@@ -361,6 +370,12 @@ final class ActiveRole implements Role {
             return PromotingRole.refill(self, connected, current, nowMs);
         }
         return this;
+    }
+
+    /** Keeps the other backups from taking the end of this process for evidence while the successor takes over. See {@link ActiveWatch}. */
+    private void withdrawEvidence() {
+        self.partners().stream().filter(server -> connected.contains(server) && !server.equals(successor))
+                .forEach(server -> self.send(server, new DivergenceSearch(self).askForLast().forPromotion(false)));
     }
 
     /** Proposes to go on without a server that is gone for good, whatever the policy. Returns why it cannot, or null. */
@@ -431,6 +446,10 @@ final class ActiveRole implements Role {
     private Role handOver(long nowMs) {
         long end = self.log.last().index();
         if (successor == null || proposed != null || !isDrained || self.released() < end || !followers.hasAll(successor, end) || !candidates().isEmpty()) {
+            return this;
+        }
+        // A backup that has just lost its connection cannot be told, and would still take the end of this process for evidence.
+        if (self.isAlone() && register.inSync().stream().anyMatch(server -> !server.equals(self.id) && !connected.contains(server) && !isLate(server, nowMs))) {
             return this;
         }
         TreeSet<ServerId> holders = new TreeSet<>(Set.of(self.id, successor));

@@ -36,6 +36,11 @@ final class DivergenceSearch {
         return new Message.Follow(self.seen(), question, probes, self.settings.isReplica(), self.vouched());
     }
 
+    /** The question whether the source has the last position of the log. */
+    Message.Follow askForLast() {
+        return ask(self.log.last().index(), self.log.last().index());
+    }
+
     /** Whether an answer is to the last question. */
     boolean isAsked(long number) {
         return number == question;

@@ -235,6 +235,7 @@ final class FollowingRole implements Role {
             followers.mark(nowMs);
             followers.forgetGone(nowMs);
             followers.advance();
+            reportBroken();
         }
         if (retryTimer.isOver(nowMs) || phase == FollowerPhase.STREAMING && nowMs - heardMs >= self.timing.answerLimitMs()) {
             restart(nowMs);
@@ -244,6 +245,14 @@ final class FollowingRole implements Role {
             self.add(new Effect.ReadRegister());
         }
         noteStaleness(nowMs);
+    }
+
+    /** The active server may still wait for the outcome of this server's promotion (rule 3), and a broken server does not follow. */
+    private void reportBroken() {
+        ServerId active = self.seen().active();
+        if (phase == FollowerPhase.BROKEN && self.isAlone() && self.register().inSync().contains(self.id) && connected.contains(active)) {
+            self.send(active, new DivergenceSearch(self).askForLast());
+        }
     }
 
     private void noteStaleness(long nowMs) {

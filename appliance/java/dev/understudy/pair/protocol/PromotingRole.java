@@ -88,6 +88,8 @@ final class PromotingRole implements Role {
     private boolean isQuestionAnswered;
     /** Whether the server that was active last has told this one what the register says. */
     private boolean isTold;
+    /** The backups that stay in sync through a renewal. */
+    private Set<ServerId> kept = Set.of();
     /** Whether no write is under way. */
     private boolean isDrained;
     /** Whether it was told to stop being active before it was. */
@@ -107,14 +109,19 @@ final class PromotingRole implements Role {
 
     /** Begins an epoch without asking anybody, on a server that may be written already. */
     static Role start(ParticipantState self, Set<ServerId> connected, String reason, long nowMs) {
-        PromotingRole promoting = renew(self, connected, reason, nowMs);
+        PromotingRole promoting = renew(self, connected, Set.of(), reason, nowMs);
         promoting.isConfigured = true;
         return promoting;
     }
 
-    /** Forces a new epoch on a server that may be written already. */
-    static PromotingRole renew(ParticipantState self, Set<ServerId> connected, String reason, long nowMs) {
+    /**
+     * Forces a new epoch on a server that may be written already.
+     *
+     * @param kept the backups that stay in sync, so that pending writes still wait for them
+     */
+    static PromotingRole renew(ParticipantState self, Set<ServerId> connected, Set<ServerId> kept, String reason, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, reason, false, nowMs);
+        promoting.kept = kept;
         promoting.warrant = Warrant.FORCE;
         self.serve(new ClientService.Draining(self.seen().next(self.id)));
         promoting.enter(new Phase.Reading(), nowMs);
@@ -357,7 +364,7 @@ final class PromotingRole implements Role {
             rivals.ask(peer);
             return;
         }
-        Message.Follow follow = followQuestion();
+        Message.Follow follow = new DivergenceSearch(self).askForLast();
         if (phase instanceof Phase.Hearing) {
             question = follow.question();
             ownQuestions.add(question);
@@ -367,10 +374,6 @@ final class PromotingRole implements Role {
             self.send(peer, follow.forPromotion(true));
         }
         self.send(peer, phase instanceof Phase.Hearing ? follow.forPromotion(false) : follow);
-    }
-
-    private Message.Follow followQuestion() {
-        return new DivergenceSearch(self).ask(self.log.last().index(), self.log.last().index());
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */
@@ -436,8 +439,10 @@ final class PromotingRole implements Role {
             }
             case Event.Failed(String failure) -> {
                 self.warn("promotion failed: " + failure);
-                if (mayGoBack() && !ownQuestions.isEmpty()) {
-                    self.send(self.seen().active(), followQuestion()); // It waits for the outcome, and a broken server does not follow.
+                if (self.isAlone() && phase instanceof Phase.Proposed(Register next, boolean isGuess)) {
+                    // The own register has accepted it, so this server must not report itself as a backup of the old epoch.
+                    branch(next.epoch());
+                    self.learn(next);
                 }
                 yield FollowingRole.broken(self, connected, failure, nowMs);
             }
@@ -460,15 +465,15 @@ final class PromotingRole implements Role {
         };
     }
 
+    /**
+     * As long as a shared register has not answered, this server may go back: had it crashed, it would be a backup, too, whatever the register says now.
+     * Its own register accepts a proposal at once, and following would then tell the last active server that the promotion has failed.
+     */
     private Role callOff(long nowMs) {
         isCalledOff = true;
         self.setDemoted(true);
-        return mayGoBack() ? new FollowingRole(self, null, connected, nowMs) : this;
-    }
-
-    /** As long as the register has not answered, this server may go back: had it crashed, it would be a backup, too, whatever the register says now. */
-    private boolean mayGoBack() {
-        return phase instanceof Phase.Hearing || phase instanceof Phase.Reading || phase instanceof Phase.Proposed;
+        boolean mayGoBack = phase instanceof Phase.Hearing || phase instanceof Phase.Reading || phase instanceof Phase.Proposed && !self.isAlone();
+        return mayGoBack ? new FollowingRole(self, null, connected, nowMs) : this;
     }
 
     private Role answered(Register current, long nowMs) {
@@ -510,7 +515,9 @@ final class PromotingRole implements Role {
             long seconds = Math.clamp((branchMs - EPOCH_ZERO_MS) / 1_000, 0, DATED_EPOCH_LIMIT);
             after = new Epoch(Math.max(after.number(), seconds), after.active());
         }
-        return new Phase.Proposed(present.promoting(self.id, new TreeSet<>(Set.of(self.id)), after, self.held()), isGuess);
+        TreeSet<ServerId> holders = new TreeSet<>(kept);
+        holders.add(self.id);
+        return new Phase.Proposed(present.promoting(self.id, holders, after, kept.isEmpty() ? self.held() : present.held()), isGuess);
     }
 
     private boolean mayPropose(Register current) {

@@ -21,8 +21,7 @@ final class Rivals {
     }
 
     void ask(ServerId peer) {
-        long last = self.log.last().index();
-        Message.Follow follow = new DivergenceSearch(self).ask(last, last);
+        Message.Follow follow = new DivergenceSearch(self).askForLast();
         questions.add(follow.question());
         self.send(peer, follow.forPromotion(true));
     }

@@ -381,7 +381,11 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     }
                 }
                 case WAITING -> {
-                    if (isBackup && source != null && source.role().equals(PeerStatus.BACKUP) && copy.mode() == FailoverMode.MANUAL) {
+                    boolean hasOnlyBackup = isBackup && source != null && source.role().equals(PeerStatus.BACKUP) && copy.mode() == FailoverMode.MANUAL;
+                    if (hasOnlyBackup && isKnown && roleStatus.epoch().isAfter(roleStatus.register().epoch()) && !source.id().name().equals(from)) {
+                        add(FindingCode.SOURCE_UNREACHABLE, Health.DEGRADED, from + " has become active, but this server's source is the backup " + source.id(),
+                                Remedy.of("set this server's --sync-from to the address of " + from + ", and restart it"));
+                    } else if (hasOnlyBackup) {
                         add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, "no server is active: " + source.id() + " is a backup too", isInSync
                                 ? understudy("promote this server", "promote")
                                 : understudy("promote the most up-to-date server; if that is " + source.id() + ", run there", "promote"));

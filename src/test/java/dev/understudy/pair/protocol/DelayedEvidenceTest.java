@@ -174,33 +174,6 @@ class DelayedEvidenceTest {
     }
 
     @Test
-    void theAdvisedForceReleasesWritesWithSyncStrict() {
-        policy = new CommitPolicy.SyncStrict(1);
-        begin(A, B, C);
-        Node a = nodes.get(A);
-        nodes.get(B).run(PROMOTE);
-        deliver();
-        disconnect(A, B);
-        disconnect(B, C);
-        nodes.remove(B);
-        pass(5_000);
-        assertTrue(a.server.roleStatus(timeMs).state().endsWith("run here: understudy promote --force"));
-        a.run(new Event.Promote(true, "operator"));
-        pass(5_000);
-        assertTrue(a.acknowledges(), "c is in sync and connected");
-    }
-
-    @Test
-    void aFailedPromotionReleasesTheActiveServer() {
-        begin(A, B);
-        nodes.get(B).run(PROMOTE);
-        deliver();
-        nodes.get(B).run(new Event.Failed("the disk has failed"));
-        pass(5_000);
-        assertTrue(nodes.get(A).acknowledges(), "b is connected, and is a backup");
-    }
-
-    @Test
     void aServerThatIsDroppingAStandbyDoesNotConfirmIt() {
         begin(A, B);
         Node a = nodes.get(A);
@@ -237,5 +210,107 @@ class DelayedEvidenceTest {
         b.run(PROMOTE);
         pass(2_500);
         assertEquals(RoleStatus.Role.BACKUP, b.server.role(), "b lacks an acknowledged write");
+    }
+
+    @Test
+    void aHandOverWaitsForAThirdServerThatHasJustDisconnected() {
+        begin(A, B, C);
+        Node b = nodes.get(B);
+        disconnect(A, B);
+        delayed.add(new Link(A, C));
+        nodes.get(A).run(new Event.SwitchOver(C));
+        nodes.remove(A);
+        b.run(new Event.Ended(A), PROMOTE);
+        delayed.add(new Link(B, C));
+        nodes.get(C).run(new Event.Received(B, links.get(new Link(B, C)).poll()));
+        delayed.add(new Link(C, B));
+        b.run(new Event.Received(C, links.get(new Link(C, B)).poll()));
+        delayed.remove(new Link(A, C));
+        deliver();
+        disconnect(B, C);
+        pass(1_000);
+        assertTrue(b.acknowledges());
+        assertFalse(nodes.get(C).acknowledges());
+    }
+
+    @Test
+    void aFailureAfterTheProposalDoesNotReleaseTheActiveServer() {
+        begin(A, B);
+        Node a = nodes.get(A);
+        Node b = nodes.get(B);
+        b.run(PROMOTE);
+        deliver();
+        a.run(new Event.Tick());
+        delayed.add(new Link(A, B));
+        pass(250);
+        delayed.add(new Link(B, A));
+        // The failure enters the mailbox behind the answer to the read, and so before the answer to the proposal.
+        b.nowMs = timeMs;
+        b.take(new Event.Received(A, links.get(new Link(A, B)).poll())).forEach(b::carryOut);
+        b.run(new Event.Failed("the disk has failed"));
+        while (!links.get(new Link(B, A)).isEmpty()) {
+            a.run(new Event.Received(B, links.get(new Link(B, A)).poll()));
+        }
+        disconnect(A, B);
+        delayed.clear();
+        pass(1_000);
+        assertFalse(a.acknowledges(), "b finishes its promotion after a restart");
+        b.boot();
+        connect(A, B);
+        pass(3_000);
+        assertTrue(b.acknowledges());
+    }
+
+    @Test
+    void aSuccessorThatMissedTheHandOverCanBePromoted() {
+        begin(A, B, C);
+        Node c = nodes.get(C);
+        delayed.add(new Link(A, C));
+        nodes.get(A).run(new Event.SwitchOver(C));
+        nodes.remove(A);
+        deliver();
+        c.run(new Event.Disconnected(A), new Event.Ended(A), PROMOTE);
+        pass(2_500);
+        assertTrue(c.acknowledges(), "c saw a end, and has every record");
+    }
+
+    @Test
+    void aPromotionThatFailsAfterTheLinkBrokeReleasesTheActiveServer() {
+        begin(A, B);
+        nodes.get(B).run(PROMOTE);
+        deliver();
+        disconnect(A, B);
+        nodes.get(B).run(new Event.Failed("the disk has failed"));
+        connect(A, B);
+        pass(10_000);
+        assertTrue(nodes.get(A).acknowledges(), "b is connected, and is a backup");
+    }
+
+    @Test
+    void theAdvisedForceOverridesTheCandidatesEpochWithSyncStrict() {
+        policy = new CommitPolicy.SyncStrict(1);
+        begin(A, B, C);
+        Node a = nodes.get(A);
+        Node b = nodes.get(B);
+        b.run(PROMOTE);
+        deliver();
+        delayed.addAll(List.of(new Link(B, A), new Link(B, C)));
+        pass(300);
+        assertEquals(RoleStatus.Role.ACTIVE, b.server.role());
+        disconnect(A, B);
+        disconnect(B, C);
+        delayed.clear();
+        nodes.remove(B);
+        pass(5_000);
+        assertTrue(a.server.roleStatus(timeMs).state().endsWith("run here: understudy promote --force"));
+        a.run(new Event.Promote(true, "operator"));
+        assertEquals(Set.of(A, C), a.server.register().inSync());
+        pass(5_000);
+        assertTrue(a.acknowledges());
+        b.boot();
+        connect(A, B);
+        connect(B, C);
+        pass(5_000);
+        assertTrue(a.acknowledges(), "the forced server stays active");
     }
 }

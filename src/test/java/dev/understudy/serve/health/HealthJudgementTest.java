@@ -52,8 +52,12 @@ class HealthJudgementTest {
 
     private HealthJudgement judge(ServerId self, Role role, Condition condition, String state, Epoch epoch, ServerId... inSync) {
         Register register = inSync.length == 0 ? Register.NONE : new Register(1, epoch, new TreeSet<>(List.of(inSync)), null);
+        return judge(self, role, condition, state, epoch, register);
+    }
+
+    private HealthJudgement judge(ServerId self, Role role, Condition condition, String state, Epoch epoch, Register register) {
         RoleStatus roleStatus = new RoleStatus(role, condition, state, epoch, register, policy, role == Role.ACTIVE ? null : A,
-                new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, inSync.length == 0 ? Set.of() : Set.of(B), List.of());
+                new Position(UuidAtom.of(0, 1), 7, UuidAtom.of(0, 8)), 7, 7, false, register.version() == 0 ? Set.of() : Set.of(B), List.of());
         DatabaseStatus status = new DatabaseStatus("T", roleStatus, peers, 0, "");
         return HealthJudgement.of(new HealthFacts("T", new HealthFacts.Copy(status, self, mode, Set.of("w"), null, partner, obstacle, storage), disk, deaf,
                 isReachable,
@@ -136,6 +140,15 @@ class HealthJudgementTest {
         assertIs(Health.DEGRADED, false, "promote the most up-to-date server", judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A));
         mode = FailoverMode.VOTE;
         assertIs(Health.DEGRADED, false, "comparing with a", judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", A, B));
+    }
+
+    @Test
+    void aBackupWhoseSourceHasHandedOverToAThirdServerIsPointedAtThat() {
+        peers.add(peer(A, "backup", true, true));
+        ServerId third = new ServerId("c");
+        Register outdated = new Register(1, new Epoch(1, A), new TreeSet<>(List.of(A, B, third)), null);
+        assertIs(Health.DEGRADED, false, "--sync-from to the address of c",
+                judge(B, Role.BACKUP, Condition.WAITING, "comparing with a", new Epoch(2, third), outdated));
     }
 
     @Test

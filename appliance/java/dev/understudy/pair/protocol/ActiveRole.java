@@ -24,6 +24,8 @@ final class ActiveRole implements Role {
     private final Set<ServerId> connected;
     /** Where this epoch begins: what came before may have been acknowledged, whether this server knows of it or not. */
     private final long begin;
+    /** Up to where sync-strict releases without a backup. A server that was active just before knows that the rest was never acknowledged. */
+    private final long inherited;
     private final Followers followers;
     private final long sinceMs;
     /** The last value known to be accepted. */
@@ -53,15 +55,17 @@ final class ActiveRole implements Role {
 
     /**
      * @param reason why it is active
+     * @param wasActive whether it comes straight from an earlier epoch of its own
      * @param confirmedMs when the register was asked that accepted this epoch
      */
-    ActiveRole(ParticipantState self, Set<ServerId> connected, Register register, String reason, long confirmedMs, long nowMs) {
+    ActiveRole(ParticipantState self, Set<ServerId> connected, Register register, String reason, boolean wasActive, long confirmedMs, long nowMs) {
         this.sinceMs = nowMs;
         self.catchUp();
         self.setDemoted(false);
         this.self = self;
         this.connected = connected;
         this.begin = self.log.last().index();
+        this.inherited = wasActive && self.released() < begin - 1 ? self.released() : begin;
         this.followers = new Followers(self, true);
         this.register = register;
         this.confirmedMs = confirmedMs;
@@ -125,7 +129,7 @@ final class ActiveRole implements Role {
             }
             case Event.Answered(Register current, long asked) -> answered(current, asked, nowMs);
             case Event.SwitchOver(ServerId target) -> switchOver(target, nowMs);
-            case Event.Promote(boolean force, String reason) when force && mayBeOvertaken(nowMs) -> overtake(reason, nowMs);
+            case Event.Promote(boolean force, String reason) when force && mayBeOvertaken(nowMs) -> PromotingRole.renew(self, connected, reason, nowMs);
             case Event.Demote demote -> {
                 if (!isResigning) {
                     isResigning = true;
@@ -161,20 +165,6 @@ final class ActiveRole implements Role {
         return self.isAlone() && !isLeaving() && !self.hearsAll(nowMs);
     }
 
-    /** Begins an epoch after those of the absent partners. With sync-strict and too few backups, that would release the writes that wait for one. */
-    private Role overtake(String reason, long nowMs) {
-        if (!(self.policy() instanceof CommitPolicy.SyncStrict(int backups))) {
-            return PromotingRole.renew(self, connected, Set.of(), reason, nowMs);
-        }
-        Set<ServerId> kept = new TreeSet<>(register.inSync());
-        kept.removeIf(server -> server.equals(self.id) || isLate(server, nowMs) || followers.of(server).hasLost);
-        if (kept.size() >= backups && proposed == null) {
-            return PromotingRole.renew(self, connected, kept, reason, nowMs);
-        }
-        candidates().stream().filter(server -> isLate(server, nowMs)).forEach(server -> followers.of(server).isPromoting = false);
-        return this;
-    }
-
     /** Releases what rule 1 allows, and tells those who follow. */
     private void advance(long nowMs) {
         long before = self.released();
@@ -195,7 +185,7 @@ final class ActiveRole implements Role {
             return Math.min(self.log.last().index(), leastHeld(self.log.last().index()) + maximumLag);
         }
         boolean isWaiting = self.policy() instanceof CommitPolicy.SyncStrict(int backups) && register.backups() < backups;
-        return isWaiting ? Math.min(begin, self.durable()) : leastHeld(self.durable());
+        return isWaiting ? Math.min(inherited, self.durable()) : leastHeld(self.durable());
     }
 
     /** The least index that is on disk at all servers that count, given that of this one. */

@@ -88,8 +88,8 @@ final class PromotingRole implements Role {
     private boolean isQuestionAnswered;
     /** Whether the server that was active last has told this one what the register says. */
     private boolean isTold;
-    /** The backups that stay in sync through a renewal. */
-    private Set<ServerId> kept = Set.of();
+    /** Whether this server was active until the promotion began, so that clients may be waiting for its last records. */
+    private boolean wasActive;
     /** Whether no write is under way. */
     private boolean isDrained;
     /** Whether it was told to stop being active before it was. */
@@ -109,19 +109,16 @@ final class PromotingRole implements Role {
 
     /** Begins an epoch without asking anybody, on a server that may be written already. */
     static Role start(ParticipantState self, Set<ServerId> connected, String reason, long nowMs) {
-        PromotingRole promoting = renew(self, connected, Set.of(), reason, nowMs);
+        PromotingRole promoting = renew(self, connected, reason, nowMs);
         promoting.isConfigured = true;
+        promoting.wasActive = false;
         return promoting;
     }
 
-    /**
-     * Forces a new epoch on a server that may be written already.
-     *
-     * @param kept the backups that stay in sync, so that pending writes still wait for them
-     */
-    static PromotingRole renew(ParticipantState self, Set<ServerId> connected, Set<ServerId> kept, String reason, long nowMs) {
+    /** Forces a new epoch on a server that may be written already. */
+    static PromotingRole renew(ParticipantState self, Set<ServerId> connected, String reason, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, reason, false, nowMs);
-        promoting.kept = kept;
+        promoting.wasActive = true;
         promoting.warrant = Warrant.FORCE;
         self.serve(new ClientService.Draining(self.seen().next(self.id)));
         promoting.enter(new Phase.Reading(), nowMs);
@@ -131,6 +128,7 @@ final class PromotingRole implements Role {
     /** Begins an epoch in a register that was empty a moment ago. Only the first value is proposed: it is refused if another server was promoted since. */
     static Role refill(ParticipantState self, Set<ServerId> connected, Register empty, long nowMs) {
         PromotingRole promoting = new PromotingRole(self, connected, "the failover register had lost its record of the active server", false, nowMs);
+        promoting.wasActive = true;
         promoting.enter(promoting.proposal(empty, false, nowMs), nowMs);
         return promoting;
     }
@@ -412,7 +410,7 @@ final class PromotingRole implements Role {
 
     /** Is active, and answers those who have asked to follow meanwhile. */
     private ActiveRole lead(Register register, long confirmedMs, long nowMs) {
-        ActiveRole active = new ActiveRole(self, connected, register, reason, confirmedMs, nowMs);
+        ActiveRole active = new ActiveRole(self, connected, register, reason, wasActive, confirmedMs, nowMs);
         questions.values().forEach(question -> active.step(question, nowMs));
         return active;
     }
@@ -515,9 +513,7 @@ final class PromotingRole implements Role {
             long seconds = Math.clamp((branchMs - EPOCH_ZERO_MS) / 1_000, 0, DATED_EPOCH_LIMIT);
             after = new Epoch(Math.max(after.number(), seconds), after.active());
         }
-        TreeSet<ServerId> holders = new TreeSet<>(kept);
-        holders.add(self.id);
-        return new Phase.Proposed(present.promoting(self.id, holders, after, kept.isEmpty() ? self.held() : present.held()), isGuess);
+        return new Phase.Proposed(present.promoting(self.id, new TreeSet<>(Set.of(self.id)), after, self.held()), isGuess);
     }
 
     private boolean mayPropose(Register current) {

@@ -287,6 +287,25 @@ class DelayedEvidenceTest {
     }
 
     @Test
+    void aForcedEpochReleasesNoWriteThatSyncStrictHolds() {
+        policy = new CommitPolicy.SyncStrict(1);
+        begin(A, B);
+        Node a = nodes.get(A);
+        long released = a.server.released();
+        delayed.add(new Link(A, B));
+        assertFalse(a.acknowledges());
+        disconnect(A, B);
+        a.run(new Event.Promote(true, "operator"));
+        pass(1_000);
+        assertTrue(a.server.epoch().number() > 2);
+        assertEquals(released, a.server.released());
+        delayed.clear();
+        connect(A, B);
+        pass(1_000);
+        assertTrue(a.acknowledges());
+    }
+
+    @Test
     void theAdvisedForceOverridesTheCandidatesEpochWithSyncStrict() {
         policy = new CommitPolicy.SyncStrict(1);
         begin(A, B, C);
@@ -304,7 +323,6 @@ class DelayedEvidenceTest {
         pass(5_000);
         assertTrue(a.server.roleStatus(timeMs).state().endsWith("run here: understudy promote --force"));
         a.run(new Event.Promote(true, "operator"));
-        assertEquals(Set.of(A, C), a.server.register().inSync());
         pass(5_000);
         assertTrue(a.acknowledges());
         b.boot();

@@ -132,7 +132,7 @@ final class SimulatedServer {
     /** Forgets old records that everybody may see. */
     void compact(int kept) {
         if (isUp && !isBusy) {
-            log.compact(Math.min(participant.released(), log.synced()) - kept);
+            log.compact(Math.min(Math.min(releasedBefore, participant.released()), log.synced()) - kept);
         }
     }
 

@@ -554,7 +554,8 @@ public final class Peers implements Participation.Post, AutoCloseable {
 
     private void sendNow(Participation from, ServerId to, Message message) {
         PeerLink link = routes.link(from.database(), to);
-        if (message instanceof Message.Copy && overdue.remove(from.database())) {
+        // A server that reports its own log has given the copy up, as after a refused promotion.
+        if ((message instanceof Message.Copy || message instanceof Message.Held) && overdue.remove(from.database())) {
             withdraw(from);
         } else if (link != null && !(message instanceof Message.Records records && records.entries().isEmpty())) {
             if (message instanceof Message.Copy) {

@@ -432,11 +432,11 @@ final class Judge {
     }
 
     /**
-     * A server keeps its records, and asks a person to choose. Only a restore or a force may lead to that, or a conversion that leaves two logs without a
-     * common record. Where people decide, so may async or a forgotten partner.
+     * A server keeps its records, and asks a person to choose. Only a restore or a force may lead to that, or the promotion of a bare snapshot, once a
+     * conversion or a compaction has left two logs without a common record. Where people decide, so may async or a forgotten partner.
      */
     void asksForChoice(SimulatedServer server) {
-        if (!maySplit() && isOrdinary() && forced.isEmpty() && !(isAnyParentUnsure && !conversions.isEmpty())) {
+        if (!maySplit() && isOrdinary() && forced.isEmpty() && !isAnyParentUnsure) {
             fail(server.id() + " needs a person after an ordinary failover");
         }
     }

@@ -512,6 +512,9 @@ final class Story {
                 .forEach(server -> server.follow(last.id()));
         if (!last.isActive() && mayLackKey(last)) {
             servers.stream().filter(SimulatedServer::isActive).forEach(active -> last.follow(active.id()));
+        } else if (mayLackKey(last)) { // It was forced with an empty disk, and does not believe those who know its earlier epochs.
+            servers.stream().filter(server -> server.isUp() && server.participant().epoch().isAfter(last.participant().epoch()))
+                    .forEach(ahead -> last.follow(ahead.id()));
         }
     }
 

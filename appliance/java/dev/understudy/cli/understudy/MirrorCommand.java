@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The command that copies a database into an empty one of another server, and keeps that equal: "mirror FROM TO DATABASE". It is an ordinary client of both,
@@ -27,6 +28,9 @@ import java.util.ArrayDeque;
 final class MirrorCommand {
     /** For how long changes gather, which then make one transaction. */
     private static final int ROUND_MS = 20;
+    /** A target that fills quickly overestimates its size until it has measured its rows, so its refusal may not last. */
+    private static final int FULL_LIMIT_RETRIES = 10;
+    private static final Duration FULL_PAUSE = Duration.ofMillis(500);
 
     private final ReplayCommand.Connecting connecting;
     private final PrintStream out;
@@ -171,7 +175,13 @@ final class MirrorCommand {
 
         private void transact(JsonWriter operations, String demand) throws IOException {
             String hint = "; check that the database at " + to.name() + " accepts writes and " + demand;
-            if (TransactResults.missingRows(to.call("transact", operations.endArray()), hint) > 0) {
+            JsonRpcMessage answer = to.call("transact", operations.endArray());
+            for (int retries = 0; retries < FULL_LIMIT_RETRIES && TransactResults.isDatabaseFull(answer); retries++) {
+                LockSupport.parkNanos(FULL_PAUSE.toNanos());
+                fetchChanges();
+                answer = to.call("transact", operations);
+            }
+            if (TransactResults.missingRows(answer, hint) > 0) {
                 throw new FatalException("cannot copy a change, because its row is missing at " + to.name()
                         + "; start again with an empty database there, and let no other client write to it");
             }

@@ -31,6 +31,11 @@ final class TransactResults {
         return missing;
     }
 
+    /** Whether an Understudy server has refused a transaction because of its data limit. */
+    static boolean isDatabaseFull(JsonRpcMessage answer) {
+        return answer.kind() != JsonRpcMessage.Kind.ERROR && text(answer.result()).contains("the databases would exceed their limit");
+    }
+
     private static boolean hasNoRow(JsonReader result, int start, String hint) {
         boolean none = false;
         boolean refused = false;

@@ -8,6 +8,7 @@ import dev.understudy.data.value.DatumVersions;
 import dev.understudy.data.value.Interner;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Measures the heap that rows take. The results are upper bounds, because values may be shared in ways that are not seen here. */
@@ -30,10 +31,21 @@ public final class Footprint {
 
     /** The size of a database, in which a value that many rows share counts once. Reads every row. */
     public static long of(DatabaseSnapshot snapshot) {
+        return of(snapshot, () -> false);
+    }
+
+    /** The same, but it returns early with too small a result once that is no longer needed. */
+    public static long of(DatabaseSnapshot snapshot, BooleanSupplier isCanceled) {
         Footprint footprint = new Footprint();
         for (TableSnapshot table : snapshot.tables()) {
             footprint.bytes += table.rowCount() * slotBytes(table.schema());
-            table.forEach(footprint::count);
+            for (int page = 0; page < table.pageCount() && !isCanceled.getAsBoolean(); page++) {
+                for (Row row : table.page(page)) {
+                    if (row != null) {
+                        footprint.count(row);
+                    }
+                }
+            }
         }
         return footprint.bytes;
     }

@@ -27,7 +27,7 @@ public final class Census implements AutoCloseable {
     private final AtomicBoolean isRunning = new AtomicBoolean();
     /** The size of the rows, less the {@link Commit#growthBytes} of the history's head. */
     private long baseBytes;
-    private long scannedGrowthBytes;
+    private volatile long scannedGrowthBytes;
     /** The {@link Commit#totalBytes} of the next update, the next scan, and the next look at the pinned snapshots. */
     private volatile long updateAtBytes;
     private volatile long scanAtBytes;
@@ -56,8 +56,12 @@ public final class Census implements AutoCloseable {
         }
         if (head.totalBytes() >= Math.min(scanAtBytes, pinsAtBytes) && isRunning.compareAndSet(false, true)) {
             thread.execute(() -> {
+                long scannedBefore = scannedGrowthBytes;
                 Writer.guarded(this::measure);
                 isRunning.set(false);
+                if (scannedGrowthBytes != scannedBefore) {
+                    update(); // Commits during the scan may have used up the room, and refused writes would start no other.
+                }
             });
         }
     }
@@ -84,7 +88,8 @@ public final class Census implements AutoCloseable {
             database.monitors().snapshots().measure(moment.rows());
         }
         if (moment != null && totalBytes >= scanAtBytes) {
-            correct(moment, Footprint.of(moment.rows()));
+            // After a conversion the old rows are slow to read, and nothing is charged for them.
+            correct(moment, Footprint.of(moment.rows(), database::isReleased));
         }
     }
 

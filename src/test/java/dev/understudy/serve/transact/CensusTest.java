@@ -1,6 +1,7 @@
 package dev.understudy.serve.transact;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.data.engine.Database;
@@ -30,6 +31,8 @@ class CensusTest {
     private final ServedDatabase served = new ServedDatabase(database.schema(), new History(UuidAtom.ZERO), budget);
     private final Theatre theatre = new Theatre(false);
     private int rows;
+    /** Runs once, between the next snapshot and its scan. */
+    private Runnable afterSnapshot = () -> { };
 
     @AfterEach
     void close() {
@@ -61,6 +64,9 @@ class CensusTest {
         @Override
         public void withSnapshot(Consumer<DatabaseSnapshot> reader, Executor loop) {
             reader.accept(database.snapshot());
+            Runnable action = afterSnapshot;
+            afterSnapshot = () -> { };
+            action.run();
         }
     }
 
@@ -83,6 +89,30 @@ class CensusTest {
             StringAtom shared = StringAtom.of("y".repeat(VALUE_CHARS));
             insert(15 * rowsPerPercent, () -> shared);
             assertEquals(Footprint.of(database.snapshot()), served.dataBytes());
+        }
+    }
+
+    @Test
+    void growthDuringAScanIsMeasuredWithoutAnotherCommit() {
+        served.serve(new Model());
+        long rowsPerPercent = budget.dataLimitBytes() / 100 / VALUE_CHARS;
+        try (Census _ = new Census(served, budget, Runnable::run)) {
+            StringAtom shared = StringAtom.of("y".repeat(VALUE_CHARS));
+            afterSnapshot = () -> insert(15 * rowsPerPercent, () -> shared);
+            insert(72 * rowsPerPercent, () -> StringAtom.of("x".repeat(VALUE_CHARS)));
+            assertEquals(87 * rowsPerPercent, rows);
+            assertEquals(Footprint.of(database.snapshot()), served.dataBytes());
+        }
+    }
+
+    /** After a conversion, the scan would keep the old rows in memory. */
+    @Test
+    void aScanEndsWhenTheDatabaseIsNoLongerServed() {
+        served.serve(new Model());
+        insert(100, () -> StringAtom.of("x".repeat(VALUE_CHARS)));
+        afterSnapshot = served::release;
+        try (Census _ = new Census(served, budget, Runnable::run)) {
+            assertTrue(served.dataBytes() < 100 * VALUE_CHARS);
         }
     }
 }

@@ -75,9 +75,10 @@ public final class Census implements AutoCloseable {
     /** Unlike a commit, this keeps no later ones in memory. */
     private record Moment(DatabaseSnapshot rows, long totalBytes, long growthBytes) {}
 
+    /** Null if a conversion came first. The old rows are slow to read then, and nothing is charged for them. */
     private Moment awaitMoment() {
         HistorySnapshot moment = database.awaitMoment(MOMENT_LIMIT_MS);
-        return moment == null ? null : new Moment(moment.snapshot(), moment.commit().totalBytes(), moment.commit().growthBytes());
+        return moment == null || database.isReleased() ? null : new Moment(moment.snapshot(), moment.commit().totalBytes(), moment.commit().growthBytes());
     }
 
     private void measure() {
@@ -88,7 +89,6 @@ public final class Census implements AutoCloseable {
             database.monitors().snapshots().measure(moment.rows());
         }
         if (moment != null && totalBytes >= scanAtBytes) {
-            // After a conversion the old rows are slow to read, and nothing is charged for them.
             correct(moment, Footprint.of(moment.rows(), database::isReleased));
         }
     }

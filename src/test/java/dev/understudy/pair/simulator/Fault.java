@@ -139,12 +139,19 @@ enum Fault {
             server.handle(new Event.SwitchOver(story.other(server).id()));
         }
     },
-    /** Somebody promotes. */
+    /** Somebody promotes. Where that needs the answers of other servers, a link often fails meanwhile. */
     PROMOTE {
         @Override
         void happen(Story story, SimulatedServer server) {
             if (!server.isReplica()) {
                 server.handle(new Event.Promote(false, "operator"));
+                if (story.isManual() && story.random().nextBoolean()) {
+                    story.in(story.random().nextInt(PROMOTION_MS), () -> {
+                        if (!story.isPeace()) {
+                            LINK_DEAD_ONE_WAY.happen(story, server);
+                        }
+                    });
+                }
             }
         }
     },
@@ -214,6 +221,7 @@ enum Fault {
     };
 
     private static final int CUT_OFF_FOR_COMMAND_MS = 11_000;
+    private static final int PROMOTION_MS = 300;
 
     /** The only wiring that has this fault; null if both have it. */
     private final Wiring only;

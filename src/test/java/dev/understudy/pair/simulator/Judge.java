@@ -351,6 +351,10 @@ final class Judge {
         if (other != null && !other.equals(server.id())) {
             fail(other + " and " + server.id() + " both acknowledged in epoch " + moment.epoch());
         }
+        // Checked at once, because a later force would excuse the loss.
+        if (isManual && forks.stream().anyMatch(fork -> fork.epoch().isAfter(moment.epoch()) && !maySplit() && !history(fork.position()).contains(position))) {
+            fail(server.id() + " acknowledged " + position + ", although another server was promoted without it");
+        }
         boolean isReplaced = (isManual || !forced.isEmpty()) && forks.stream().anyMatch(fork -> fork.epoch().isAfter(moment.epoch()));
         if (policy instanceof CommitPolicy.SyncStrict(int backups) && !isReplaced) {
             long holders = servers.stream().filter(one -> one.disk().hasHeld(position.index())).count();

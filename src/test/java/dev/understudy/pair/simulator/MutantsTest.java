@@ -44,7 +44,7 @@ class MutantsTest {
     /**
      * A protocol with a mistake.
      *
-     * @param seed a story that finds it, tried first. If a change to the protocol or the simulator outdates it, the search only takes longer.
+     * @param seed a story that finds it, tried first. If a change outdates a seed above {@link #STORIES}, search further for a new one.
      * @param name what it does wrong, after the number of the rule that it breaks
      */
     private record Mutant(long seed, String name, List<Edit> edits) {
@@ -113,7 +113,7 @@ class MutantsTest {
                 new Mutant(2, "what was cut counts as on disk", "ParticipantState", "durable = Math.min(durable, index);", ""),
                 new Mutant(3, "5: a promotion in an epoch of which nothing is known", "PromotingRole",
                         "boolean isLatest = !self.seen().isAfter(current.epoch()) || self.seen().active().equals(self.id);", "boolean isLatest = true;"),
-                new Mutant(3_585, "5: a backup that has heard from nobody is promoted", "ParticipantState", "return !isAlone() || hasCaughtUp || isUnfinished;",
+                new Mutant(25_797, "5: a backup that has heard from nobody is promoted", "ParticipantState", "return !isAlone() || hasCaughtUp || isUnfinished;",
                         "return true;"),
                 new Mutant(46, "8: a restart continues an epoch though another may have begun", "ParticipantState",
                         "return missing(agreeing);", "return new TreeSet<>();"),
@@ -132,7 +132,7 @@ class MutantsTest {
                         "!self.unheard().isEmpty() && nowMs - beganMs < ASKING_LIMIT_MS"),
                 new Mutant(19, "5: a lost connection is evidence", "PromotingRole", "self.activeWatch.hasEnded()", "true"),
                 new Mutant(494, "5: a force does not overtake servers that are away", "PromotingRole", "Math.max(after.number(), seconds)", "after.number()"),
-                new Mutant(5_229, "3: an active server goes on without a standby whose promotion it has answered", "ActiveRole",
+                new Mutant(13_628, "3: an active server goes on without a standby whose promotion it has answered", "ActiveRole",
                         " && !followers.of(server).isPromoting)", ")"),
                 new Mutant(10_962, "7: committed records give way to any history", "Divergence", ": Verdict.KEEP;", ": Verdict.DISCARD_WRITES;"),
                 new Mutant(100, "7: a full copy ignores the ancestry", "Divergence", "Math.min(parent(own), parent(foreign))", "Long.MAX_VALUE"),

@@ -107,12 +107,14 @@ class CensusTest {
 
     /** After a conversion, the scan would keep the old rows in memory. */
     @Test
-    void aScanEndsWhenTheDatabaseIsNoLongerServed() {
+    void aDatabaseThatIsNoLongerServedIsNotScanned() {
         served.serve(new Model());
-        insert(100, () -> StringAtom.of("x".repeat(VALUE_CHARS)));
+        StringAtom shared = StringAtom.of("x".repeat(VALUE_CHARS));
+        insert(100, () -> shared);
         afterSnapshot = served::release;
         try (Census _ = new Census(served, budget, Runnable::run)) {
-            assertTrue(served.dataBytes() < 100 * VALUE_CHARS);
+            assertTrue(served.dataBytes() > 100 * VALUE_CHARS, "a scan would have counted the shared value once");
         }
+        assertTrue(Footprint.of(database.snapshot(), () -> true) < Footprint.of(database.snapshot()));
     }
 }

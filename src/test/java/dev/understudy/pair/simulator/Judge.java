@@ -184,7 +184,8 @@ final class Judge {
         if (other != null && !other.equals(server.id())) {
             fail(other + " and " + server.id() + " both began epoch " + epoch);
         }
-        isAnyParentUnsure |= !forks.isEmpty() && server.log().first().equals(server.log().last());
+        boolean isParentDoubted = server.disk().facts.ancestry().branches().getLast().parent() < server.log().last().index();
+        isAnyParentUnsure |= (!forks.isEmpty() || isParentDoubted) && server.log().first().equals(server.log().last());
         boolean isForced = forced.contains(epoch);
         if (isManual && isForced) {
             checkOvertaking(server, epoch);

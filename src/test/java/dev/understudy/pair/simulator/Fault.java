@@ -139,7 +139,7 @@ enum Fault {
             server.handle(new Event.SwitchOver(story.other(server).id()));
         }
     },
-    /** Somebody promotes. Where that needs the answers of other servers, a link often fails meanwhile. */
+    /** An operator promotes a server. With manual failover, a link often fails while that server collects its evidence. */
     PROMOTE {
         @Override
         void happen(Story story, SimulatedServer server) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,14 +17,16 @@ final class GreetingResponder {
     private final GroupSettings settings;
     private final Incarnation self;
     private final Links links;
+    private final Roster roster;
     private final Predicate<String> suspicion;
     private final RepeatedWarnings complaints;
 
     /** @param suspicion says whether this member cannot reach another one of the list; may take as long as asking that one */
-    GreetingResponder(GroupSettings settings, Incarnation self, Links links, Predicate<String> suspicion, RepeatedWarnings complaints) {
+    GreetingResponder(GroupSettings settings, Incarnation self, Links links, Roster roster, Predicate<String> suspicion, RepeatedWarnings complaints) {
         this.settings = settings;
         this.self = self;
         this.links = links;
+        this.roster = roster;
         this.suspicion = suspicion;
         this.complaints = complaints;
     }
@@ -56,9 +59,9 @@ final class GreetingResponder {
         if (greeting.purpose() != Greeting.Purpose.CHANNEL && !greeting.subject().equals(Greeting.PUBLICATION)) {
             return "";
         }
-        boolean isOwnName = name.equals(settings.name());
-        Incarnation present = isOwnName ? self : links.linked(name);
-        boolean isTaken = !present.equals(Incarnation.NONE) && !present.equals(greeting.incarnation());
+        // JGroups closes links when its view changes, so a member may be present without one. A probe of its address then reveals a restart.
+        boolean isTaken = Stream.of(links.linked(name), roster.presentRun(name))
+                .anyMatch(run -> !run.equals(Incarnation.NONE) && !run.equals(greeting.incarnation()));
         return isTaken ? "another process is already running as member " + name + "; if this persists, give each member its own --server-name" : "";
     }
 

@@ -150,7 +150,7 @@ public final class Group implements GroupView, AutoCloseable {
 
     private void listen() throws IOException {
         try {
-            GreetingResponder reception = new GreetingResponder(settings, self, links, this::suspects, complaints);
+            GreetingResponder reception = new GreetingResponder(settings, self, links, roster, this::suspects, complaints);
             door = new GroupPort(addresses.listening(), handshake, timeouts.handshakeMs(), (greeting, socket) -> answer(reception, greeting, socket),
                     worker, complaints);
             addresses.bound(door.getInetAddress());

@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What is known of each member, and who is told. A member is present because it was heard, answered or is in a view, and suspected because it did not answer;
- * that a view lacks it is a reason to ask it, and no more. Changed by one thread; {@link #members} and {@link #active} may be read by any.
+ * that a view lacks it is a reason to ask it, and no more. Changed by one thread; {@link #members}, {@link #presentRun} and
+ * {@link #active} may be read by any.
  */
 final class Roster {
     private static final Logger LOG = LoggerFactory.getLogger("group");
@@ -27,6 +29,7 @@ final class Roster {
     private final List<GroupListener> listeners = new ArrayList<>();
     private Set<Incarnation> view = Set.of();
     private volatile Map<String, Member> members = Map.of();
+    private volatile Map<String, Incarnation> presentRuns = Map.of();
     private volatile Map<String, ActiveServer> actives = Map.of();
 
     /** A member and which run of it that is about. */
@@ -69,6 +72,11 @@ final class Roster {
 
     Member member(String name) {
         return members.get(name);
+    }
+
+    /** The run of a member that is present, or {@link Incarnation#NONE}. */
+    Incarnation presentRun(String name) {
+        return presentRuns.getOrDefault(name, Incarnation.NONE);
     }
 
     ActiveServer active(String database) {
@@ -241,6 +249,8 @@ final class Roster {
     private void show() {
         Map<String, Member> shown = new HashMap<>();
         entries.forEach((name, entry) -> shown.put(name, entry.member));
+        presentRuns = entries.values().stream().filter(entry -> entry.member.presence() == Presence.PRESENT)
+                .collect(Collectors.toUnmodifiableMap(entry -> entry.member.name(), entry -> entry.run));
         members = Map.copyOf(shown);
     }
 

@@ -102,7 +102,7 @@ final class ActiveRole implements Role {
                 yield this;
             }
             case Event.Connected(ServerId peer) -> {
-                followers.greet(peer, nowMs);
+                followers.tell(peer);
                 yield this;
             }
             case Event.Disconnected(ServerId peer) -> {
@@ -190,7 +190,7 @@ final class ActiveRole implements Role {
 
     /** The least index that is on disk at all servers that count, given that of this one. */
     private long leastHeld(long ownIndex) {
-        long least = followers.leastHeld(register, followers.leastHeldByUnaware(ownIndex));
+        long least = followers.leastHeld(register, ownIndex);
         return proposed == null ? least : followers.leastHeld(proposed, least);
     }
 
@@ -219,7 +219,6 @@ final class ActiveRole implements Role {
         if (proposed == null && !isLeaving()) {
             shrink(nowMs);
         }
-        followers.giveUpOnUnaware(connected, nowMs);
         if (proposed == null && !isLeaving()) {
             grow(nowMs);
         }
@@ -255,7 +254,6 @@ final class ActiveRole implements Role {
             self.warn("continuing without " + late + (Collections.disjoint(late, connected)
                     ? ", which is disconnected; it is out of sync until it returns and catches up; if you did not stop it, check its host and the network"
                     : ", which did not keep up; it is out of sync until it catches up; if this repeats, check its load, its disk and the network"));
-            late.forEach(server -> followers.of(server).isUnaware = self.isAlone());
             propose(holding(register.without(late)), nowMs);
         }
     }
@@ -348,7 +346,6 @@ final class ActiveRole implements Role {
             }
             if (self.isAlone()) { // A backup that was dropped must hear of it before anything is acknowledged without it.
                 connected.forEach(followers::tell);
-                followers.askUnaware();
             }
             if (forgotten != null) {
                 forget(forgotten);

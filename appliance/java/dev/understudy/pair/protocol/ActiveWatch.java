@@ -6,9 +6,8 @@ import dev.understudy.store.record.Position;
 import java.util.OptionalLong;
 
 /**
- * Whether a backup has seen the active server's process end before that could go on without it (rule 5). The active server waits until a backup has
- * confirmed its drop, has been silent for the answer limit, or has been disconnected for the grace time. So the backup must have listened until the end, and
- * found the port closed within that time.
+ * Whether a backup has seen the active server's process end before that could go on without it (rule 5). The active server says at once when it drops a
+ * backup, and waits for a grace time after a connection ends. So the backup must have listened until the end, and found the port closed within that time.
  */
 final class ActiveWatch {
     private static final long NEVER = Long.MIN_VALUE / 2;

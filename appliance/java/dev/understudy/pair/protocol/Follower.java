@@ -17,8 +17,6 @@ final class Follower {
     boolean isComparing;
     /** Whether it has asked for evidence for its promotion, and has not followed since. It may be active. */
     boolean isPromoting;
-    /** Whether it is dropped, and may not know that yet. It could then take the end of this process for evidence, so it still counts (rule 3). */
-    boolean isUnaware;
     /** Whether it lacks something that it had on disk, as it said. */
     boolean hasLost;
     /** Whether it is gone, and had proved nothing. */
@@ -33,15 +31,12 @@ final class Follower {
     long heardMs;
     /** When it last held everything there was, or made progress towards that. */
     long progressMs;
-    /** When it last connected or reported what it holds, whether it was streaming or not. */
-    long contactMs;
     private final ArrayDeque<Underway> underway = new ArrayDeque<>();
     private long underwayBytes;
     /** Up to where nothing is under way. */
     private long arrived;
 
     Follower(long nowMs) {
-        contactMs = nowMs;
         heardMs = nowMs;
         progressMs = nowMs;
     }
@@ -74,7 +69,6 @@ final class Follower {
 
     /** A pause of this server does not count as the follower's silence. */
     void excuse(long durationMs, long nowMs) {
-        contactMs = Math.min(nowMs, contactMs + durationMs);
         heardMs = Math.min(nowMs, heardMs + durationMs);
         progressMs = Math.min(nowMs, progressMs + durationMs);
     }

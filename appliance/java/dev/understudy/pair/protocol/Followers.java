@@ -67,30 +67,6 @@ final class Followers {
         return least;
     }
 
-    /** The same for the servers that may not know of their drop. */
-    long leastHeldByUnaware(long atMost) {
-        long least = atMost;
-        for (Follower follower : followers.values()) {
-            least = follower.isUnaware ? Math.min(least, follower.held) : least;
-        }
-        return least;
-    }
-
-    /** Call after they were told of their drop. Messages arrive in order, so the question that this provokes confirms it. */
-    void askUnaware() {
-        followers.forEach((id, follower) -> {
-            if (follower.isUnaware) {
-                self.send(id, new Message.AskAgain(self.seen()));
-            }
-        });
-    }
-
-    /** Stops waiting for the dropped servers that have been out of touch for too long to have evidence. See {@link ActiveWatch}. */
-    void giveUpOnUnaware(Set<ServerId> connected, long nowMs) {
-        followers.forEach((id, follower) -> follower.isUnaware &= connected.contains(id)
-                ? nowMs - follower.contactMs < self.timing.answerLimitMs() : nowMs - follower.heardMs < self.timing.graceMs());
-    }
-
     /** Whether a server follows and has everything up to an index on disk. */
     boolean hasAll(ServerId server, long end) {
         Follower follower = followers.get(server);
@@ -107,15 +83,6 @@ final class Followers {
             }
         }
         return count;
-    }
-
-    /** Tells a server that has just connected what is committed. */
-    void greet(ServerId server, long nowMs) {
-        Follower follower = followers.get(server);
-        if (follower != null && !follower.isUnaware) {
-            follower.contactMs = nowMs;
-        }
-        tell(server);
     }
 
     void lose(ServerId server, long nowMs) {
@@ -150,7 +117,6 @@ final class Followers {
                 if (followers.containsKey(from)) {
                     followers.get(from).isComparing = true;
                     followers.get(from).isPromoting = isPromoting;
-                    followers.get(from).isUnaware &= self.register().inSync().contains(from);
                 }
                 Position common = lastHeld(probes);
                 long reached = common == null ? probes.getFirst().index() - 1 : common.index();
@@ -173,9 +139,6 @@ final class Followers {
             case Message.Start _ when followers.containsKey(from) -> askAgain(from, followers.get(from));
             case Message.Held(Epoch epoch, Position upTo) -> {
                 Follower follower = followers.get(from);
-                if (follower != null) {
-                    follower.contactMs = nowMs;
-                }
                 if (follower == null || !follower.isStreaming || follower.isComparing) {
                     self.send(from, new Message.AskAgain(self.seen()));
                 } else if (upTo.index() < self.log.first().index() || self.log.holds(upTo)) {

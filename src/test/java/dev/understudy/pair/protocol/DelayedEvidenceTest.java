@@ -37,7 +37,6 @@ class DelayedEvidenceTest {
     private final class Node extends ParticipantStage {
         final ServerId id;
         final ArrayDeque<Event> mailbox = new ArrayDeque<>();
-        boolean isDiskHung;
 
         Node(ServerId id) {
             this.id = id;
@@ -62,15 +61,10 @@ class DelayedEvidenceTest {
                 case Effect.ReadRegister _ -> mailbox.add(new Event.Answered(server.register(), timeMs));
                 case Effect.Propose(Register next) -> mailbox.add(new Event.Answered(next, timeMs));
                 case Effect.Serve(ClientService.Draining _) -> mailbox.add(new Event.Drained(log.last()));
-                case Effect.AppendFork _, Effect.Append _ when !isDiskHung -> mailbox.add(new Event.Durable(log.last()));
+                case Effect.AppendFork _, Effect.Append _ -> mailbox.add(new Event.Durable(log.last()));
                 case Effect.Send(ServerId to, Message message) when links.containsKey(new Link(id, to)) -> links.get(new Link(id, to)).add(message);
                 default -> { }
             }
-        }
-
-        void write(int records) {
-            log.add(100 + id.name().charAt(0), records);
-            run(new Event.Written(log.last()), new Event.Durable(log.last()));
         }
 
         /** Returns whether a client's write is acknowledged within a second. */
@@ -78,8 +72,9 @@ class DelayedEvidenceTest {
             if (!(service instanceof ClientService.Active)) {
                 return false;
             }
-            write(1);
+            log.add(100 + id.name().charAt(0), 1);
             long index = log.last().index();
+            run(new Event.Written(log.last()), new Event.Durable(log.last()));
             pass(1_000);
             return server.role() == RoleStatus.Role.ACTIVE && server.released() >= index;
         }
@@ -142,101 +137,6 @@ class DelayedEvidenceTest {
             nodes.values().forEach(node -> node.run(new Event.Tick()));
             deliver();
         }
-    }
-
-    /** Ends a's process, which loses what it has not delivered, and promotes b. Returns how many acknowledged records b lacks. */
-    private long endAndPromote() {
-        long acknowledged = nodes.remove(A).server.released();
-        Node b = nodes.get(B);
-        long held = b.log.last().index();
-        links.clear();
-        b.isDiskHung = false;
-        b.run(new Event.Disconnected(A), new Event.Ended(A), new Event.Durable(b.log.last()), PROMOTE);
-        assertEquals(RoleStatus.Role.ACTIVE, b.server.role());
-        return Math.max(0, acknowledged - held);
-    }
-
-    private void silence() {
-        delayed.addAll(List.of(new Link(A, B), new Link(B, A)));
-    }
-
-    @Test
-    void asyncKeepsItsBoundUntilTheStandbyHasHeardOfItsDrop() {
-        policy = new CommitPolicy.Async(16);
-        begin(A, B);
-        silence();
-        nodes.get(A).write(100);
-        pass(500);
-        assertEquals(Set.of(A), nodes.get(A).server.register().inSync());
-        assertEquals(16, endAndPromote());
-    }
-
-    @Test
-    void soItDoesWhileTheNoticeIsQueuedBehindRecords() {
-        policy = new CommitPolicy.Async(16);
-        begin(A, B);
-        Link slow = new Link(A, B);
-        delayed.add(slow);
-        for (int record = 0; record < 100; record++) {
-            nodes.get(A).write(1);
-        }
-        for (int step = 0; step < 30; step++) {
-            pass(200);
-            nodes.get(B).run(new Event.Received(A, links.get(slow).poll()));
-        }
-        deliver();
-        assertEquals(16, endAndPromote());
-    }
-
-    @Test
-    void aLinkThatFailsJustBeforeTheDropOfAHungStandbyLosesNothing() {
-        begin(A, B);
-        nodes.get(B).isDiskHung = true;
-        nodes.get(A).write(1);
-        pass(1_700);
-        silence();
-        nodes.get(A).write(1);
-        pass(500);
-        assertEquals(Set.of(A), nodes.get(A).server.register().inSync());
-        assertEquals(0, endAndPromote());
-    }
-
-    @Test
-    void norDoesOneThatFailsAgainBeforeTheStandbyFollows() {
-        begin(A, B);
-        disconnect(A, B);
-        pass(300);
-        delayed.add(new Link(B, A));
-        connect(A, B);
-        deliver();
-        silence();
-        nodes.get(A).write(1);
-        pass(500);
-        assertEquals(Set.of(A), nodes.get(A).server.register().inSync());
-        assertEquals(0, endAndPromote());
-    }
-
-    @Test
-    void aDropThatTheStandbyConfirmsDelaysNoWrite() {
-        policy = new CommitPolicy.Async(16);
-        begin(A, B);
-        Node a = nodes.get(A);
-        nodes.get(B).isDiskHung = true;
-        a.write(100);
-        pass(50);
-        assertEquals(a.log.last().index(), a.server.released());
-        assertEquals(Set.of(A), nodes.get(B).server.register().inSync());
-    }
-
-    @Test
-    void writesResumeOnceASilentStandbyCanHaveNoEvidence() {
-        policy = new CommitPolicy.Async(16);
-        begin(A, B);
-        Node a = nodes.get(A);
-        silence();
-        a.write(100);
-        pass(Timeouts.DEFAULT.answerLimitMs());
-        assertEquals(a.log.last().index(), a.server.released());
     }
 
     @Test

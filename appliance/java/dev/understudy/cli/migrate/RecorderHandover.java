@@ -53,6 +53,7 @@ final class RecorderHandover {
         String followed = target.arguments().stream().filter(word -> word.startsWith(FOLLOW)).toList().getLast().substring(FOLLOW.length());
         String query = "[\"_Server\",{\"op\":\"select\",\"table\":\"Database\",\"columns\":[\"_uuid\"],\"where\":[[\"name\",\"==\",\"" + database + "\"]]}]";
         Map<String, String> tls = TlsArguments.find(target.arguments());
+        tls.computeIfAbsent("ca-cert", _ -> tls.get("bootstrap-ca-cert"));
         tls.keySet().retainAll(CLIENT_TLS);
         String[] ofRecorder = Stream.concat(TlsArguments.words(tls).stream(), Stream.of("transact", followed, query)).toArray(String[]::new);
         if (!target.client("transact", source, query).equals(target.client(ofRecorder))) {

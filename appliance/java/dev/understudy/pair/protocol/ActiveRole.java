@@ -182,7 +182,7 @@ final class ActiveRole implements Role {
     private long committable(long nowMs) {
         // Without the register's word another server may be active, as after a pause of this process: then only what all in sync have is sure to last.
         if (self.policy() instanceof CommitPolicy.Async(long maximumLag) && isConfirmed(nowMs)) {
-            return Math.min(self.log.last().index(), leastHeld(self.log.last().index()) + maximumLag);
+            return Math.min(self.log.last().index(), followers.leastHeldByUnaware(leastHeld(self.log.last().index())) + maximumLag);
         }
         boolean isWaiting = self.policy() instanceof CommitPolicy.SyncStrict(int backups) && register.backups() < backups;
         return isWaiting ? Math.min(inherited, self.durable()) : leastHeld(self.durable());
@@ -198,6 +198,7 @@ final class ActiveRole implements Role {
         followers.mark(nowMs);
         if (proposed == null) {
             followers.forgetGone(nowMs);
+            followers.all().forEach(one -> one.getValue().isUnaware &= one.getValue().held <= one.getValue().noticeAfter && !isStalled(one.getKey(), nowMs));
         }
         if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
             heartbeatMs = nowMs;
@@ -254,17 +255,25 @@ final class ActiveRole implements Role {
             self.warn("continuing without " + late + (Collections.disjoint(late, connected)
                     ? ", which is disconnected; it is out of sync until it returns and catches up; if you did not stop it, check its host and the network"
                     : ", which did not keep up; it is out of sync until it catches up; if this repeats, check its load, its disk and the network"));
+            late.forEach(server -> followers.of(server).isUnaware = self.isAlone() && !isStalled(server, nowMs));
             propose(holding(register.without(late)), nowMs);
         }
     }
 
     private boolean isLate(ServerId server, long nowMs) {
         Follower follower = followers.of(server);
-        if (!follower.isStreaming) {
-            return nowMs - follower.heardMs >= self.timing.graceMs() && nowMs >= reconnectMs;
+        return isStalled(server, nowMs)
+                || follower.isStreaming && self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag;
+    }
+
+    /** Whether a follower has made no progress for so long that it would not take the end of this process for evidence. See {@link ActiveWatch}. */
+    private boolean isStalled(ServerId server, long nowMs) {
+        Follower follower = followers.of(server);
+        if (follower.isStreaming) {
+            return nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
         }
-        return self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag
-                || nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
+        boolean mayBeListening = self.isAlone() && connected.contains(server) && nowMs - follower.interruptedMs < self.timing.answerLimitMs();
+        return nowMs - follower.heardMs >= self.timing.graceMs() && nowMs >= reconnectMs && !mayBeListening;
     }
 
     /** The in-sync servers that may have been promoted with this server's answer. Nothing is acknowledged without them (rule 3). */
@@ -335,6 +344,7 @@ final class ActiveRole implements Role {
             if (self.isAlone() && isHandingOver()) {
                 withdrawEvidence();
             }
+            register.inSync().stream().map(followers::of).filter(Objects::nonNull).forEach(follower -> follower.noticeAfter = follower.sent);
             register = proposed;
             proposed = null;
             self.learn(register);

@@ -6,8 +6,9 @@ import dev.understudy.store.record.Position;
 import java.util.OptionalLong;
 
 /**
- * Whether a backup has seen the active server's process end before that could go on without it (rule 5). The active server says at once when it drops a
- * backup, and waits for a grace time after a connection ends. So the backup must have listened until the end, and found the port closed within that time.
+ * Whether a backup has seen the active server's process end before that could go on without it (rule 5). The active server waits for a grace time after
+ * a connection ends. So the backup must have listened until the end, and found the port closed within that time. The active server also drops a backup that
+ * makes no progress for the answer limit, and that notice may be lost with the process. So the backup must not have come close to that limit.
  */
 final class ActiveWatch {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -24,6 +25,18 @@ final class ActiveWatch {
     private Epoch ended;
     /** Whether that server has connected again, and so may have this one's consent to go on. */
     private boolean mayHaveResumed;
+    /** The last record that came from the active server. */
+    private long received;
+    /** Whether a long message is arriving, which may hold records or delay them. */
+    private boolean isArriving;
+    /** What was on disk here at {@link #progressMs}. */
+    private long durable;
+    /** When this server last got a record on disk, or had all of them there. */
+    private long progressMs;
+    /** The last record that took long; or 0. Its commit follows either this server's report of it, or the notice of a drop. */
+    private long delayed;
+    /** When this server last stopped reporting because of a failure. */
+    private long failedMs = NEVER;
 
     ActiveWatch(ParticipantState self) {
         this.self = self;
@@ -32,13 +45,17 @@ final class ActiveWatch {
 
     void take(Event event, long nowMs) {
         Epoch epoch = self.seen();
+        watchProgress(nowMs);
         switch (event) {
-            case Event.Received(ServerId from, Message message) when from.equals(epoch.active()) && message.epoch().equals(epoch)
-                    && (message instanceof Message.Committed || message instanceof Message.Records) -> {
-                heardMs = nowMs;
-                lostMs = NEVER;
-                ended = null;
+            case Event.Received(ServerId from, Message.Committed told) when from.equals(epoch.active()) && told.epoch().equals(epoch) ->
+                    hear(told.index(), nowMs);
+            case Event.Received(ServerId from, Message.Records sent) when from.equals(epoch.active()) && sent.epoch().equals(epoch) -> {
+                received = sent.before().index() + sent.entries().size();
+                hear(sent.committed(), nowMs);
             }
+            case Event.Arriving(ServerId from) when from.equals(epoch.active()) -> isArriving = true;
+            case Event.Cut _, Event.Installed _ -> received = 0;
+            case Event.Failed _ -> failedMs = nowMs;
             case Event.Received(ServerId from, Message.Follow question) when from.equals(epoch.active()) && question.isPromoting() -> {
                 heardMs = NEVER; // In a new epoch it goes on alone without a grace time.
                 ended = null;
@@ -49,7 +66,7 @@ final class ActiveWatch {
                 lostMs = lostMs == NEVER ? nowMs : lostMs;
                 ended = mayHaveResumed ? null : ended;
             }
-            case Event.Ended(ServerId peer) when peer.equals(epoch.active()) && wasListening(nowMs) -> {
+            case Event.Ended(ServerId peer) when peer.equals(epoch.active()) && wasListening(nowMs) && wasKeepingUp() -> {
                 ended = epoch;
                 endedMs = nowMs;
                 mayHaveResumed = false;
@@ -62,10 +79,32 @@ final class ActiveWatch {
         }
     }
 
+    private void hear(long committed, long nowMs) {
+        heardMs = nowMs;
+        lostMs = NEVER;
+        ended = null;
+        isArriving = false;
+        delayed = committed >= delayed || !self.register().inSync().contains(self.id) ? 0 : delayed;
+    }
+
+    private void watchProgress(long nowMs) {
+        if (self.durable() != durable || durable >= received && !isArriving) {
+            durable = self.durable();
+            progressMs = nowMs;
+        } else if (nowMs - progressMs >= timing.answerLimitMs() / 2) {
+            delayed = Math.max(received, durable + 1);
+        }
+    }
+
     /** A server that has come back with less than it had committed does not go on. */
     private boolean hasLostRecords(Message.Follow question) {
         Position vouched = self.vouched();
         return vouched != null && question.probes().getLast().index() < vouched.index();
+    }
+
+    /** Whether the active server had no reason to drop this one, or has spoken since it would have done so. */
+    private boolean wasKeepingUp() {
+        return delayed == 0 && heardMs - failedMs >= timing.answerLimitMs() + timing.graceMs();
     }
 
     private boolean wasListening(long nowMs) {

@@ -67,6 +67,15 @@ final class Followers {
         return least;
     }
 
+    /** The same for the servers that may not know of their drop. */
+    long leastHeldByUnaware(long atMost) {
+        long least = atMost;
+        for (Follower follower : followers.values()) {
+            least = follower.isUnaware ? Math.min(least, follower.held) : least;
+        }
+        return least;
+    }
+
     /** Whether a server follows and has everything up to an index on disk. */
     boolean hasAll(ServerId server, long end) {
         Follower follower = followers.get(server);

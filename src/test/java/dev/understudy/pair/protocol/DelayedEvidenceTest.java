@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Manual promotions among several participants, on ordered links that a test can delay. */
 class DelayedEvidenceTest {
@@ -37,6 +40,7 @@ class DelayedEvidenceTest {
     private final class Node extends ParticipantStage {
         final ServerId id;
         final ArrayDeque<Event> mailbox = new ArrayDeque<>();
+        boolean isDiskHung;
 
         Node(ServerId id) {
             this.id = id;
@@ -61,10 +65,15 @@ class DelayedEvidenceTest {
                 case Effect.ReadRegister _ -> mailbox.add(new Event.Answered(server.register(), timeMs));
                 case Effect.Propose(Register next) -> mailbox.add(new Event.Answered(next, timeMs));
                 case Effect.Serve(ClientService.Draining _) -> mailbox.add(new Event.Drained(log.last()));
-                case Effect.AppendFork _, Effect.Append _ -> mailbox.add(new Event.Durable(log.last()));
+                case Effect.AppendFork _, Effect.Append _ when !isDiskHung -> mailbox.add(new Event.Durable(log.last()));
                 case Effect.Send(ServerId to, Message message) when links.containsKey(new Link(id, to)) -> links.get(new Link(id, to)).add(message);
                 default -> { }
             }
+        }
+
+        void write(int records) {
+            log.add(100 + id.name().charAt(0), records);
+            run(new Event.Written(log.last()), new Event.Durable(log.last()));
         }
 
         /** Returns whether a client's write is acknowledged within a second. */
@@ -72,9 +81,8 @@ class DelayedEvidenceTest {
             if (!(service instanceof ClientService.Active)) {
                 return false;
             }
-            log.add(100 + id.name().charAt(0), 1);
+            write(1);
             long index = log.last().index();
-            run(new Event.Written(log.last()), new Event.Durable(log.last()));
             pass(1_000);
             return server.role() == RoleStatus.Role.ACTIVE && server.released() >= index;
         }
@@ -139,6 +147,140 @@ class DelayedEvidenceTest {
         }
     }
 
+    /** Ends a's process, which loses what it has not delivered, and tries to promote b. */
+    private void endAndPromote() {
+        Node b = nodes.get(B);
+        nodes.remove(A);
+        links.clear();
+        b.isDiskHung = false;
+        b.run(new Event.Disconnected(A), new Event.Ended(A), new Event.Durable(b.log.last()), new Event.Recovered(), PROMOTE);
+    }
+
+    private void assertPromotionLoses(long records) {
+        long lacking = nodes.get(A).server.released() - nodes.get(B).log.last().index();
+        endAndPromote();
+        assertEquals(RoleStatus.Role.ACTIVE, nodes.get(B).server.role());
+        assertEquals(records, Math.max(0, lacking));
+    }
+
+    /** Server a has dropped b and gone on, but b does not know. */
+    private void assertEndIsNoEvidence() {
+        assertTrue(nodes.get(A).server.released() > nodes.get(B).log.last().index());
+        assertEquals(Set.of(A, B), nodes.get(B).server.register().inSync());
+        endAndPromote();
+        pass(PromotingRole.ASKING_LIMIT_MS);
+        assertEquals(RoleStatus.Role.BACKUP, nodes.get(B).server.role());
+    }
+
+    private void silence() {
+        delayed.addAll(List.of(new Link(A, B), new Link(B, A)));
+    }
+
+    /** Lets b receive one message every 200 ms. */
+    private void trickle(int messages) {
+        for (int message = 0; message < messages; message++) {
+            pass(200);
+            nodes.get(B).run(new Event.Received(A, links.get(new Link(A, B)).poll()));
+        }
+        deliver();
+    }
+
+    @Test
+    void asyncKeepsItsBoundOnADeadLinkUntilTheStandbyCanHaveNoEvidence() {
+        policy = new CommitPolicy.Async(16);
+        begin(A, B);
+        silence();
+        Node a = nodes.get(A);
+        a.write(100);
+        pass(1_500);
+        assertEquals(Set.of(A), a.server.register().inSync());
+        assertEquals(nodes.get(B).log.last().index() + 16, a.server.released());
+        pass(500);
+        assertEquals(a.log.last().index(), a.server.released());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void asyncKeepsItsBoundWhileTheNoticeOfADropIsQueuedBehindRecords(boolean isPromotionEarly) {
+        policy = new CommitPolicy.Async(16);
+        begin(A, B);
+        delayed.add(new Link(A, B));
+        IntStream.range(0, 100).forEach(_ -> nodes.get(A).write(1));
+        trickle(30);
+        if (isPromotionEarly) {
+            nodes.get(B).run(PROMOTE);
+            deliver();
+        }
+        assertPromotionLoses(16);
+    }
+
+    @Test
+    void asyncLeavesASlowStandbyBehindOnceThatKnows() {
+        policy = new CommitPolicy.Async(16);
+        begin(A, B);
+        delayed.add(new Link(A, B));
+        Node a = nodes.get(A);
+        a.write(20);
+        pass(50);
+        IntStream.range(0, 100).forEach(_ -> a.write(1));
+        trickle(8);
+        assertEquals(Set.of(A), nodes.get(B).server.register().inSync());
+        assertEquals(a.log.last().index(), a.server.released());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyWithABadDiskMayHaveMissedItsDrop(boolean isHung) {
+        begin(A, B);
+        nodes.get(B).isDiskHung = isHung;
+        nodes.get(B).run(isHung ? new Event.Tick() : new Event.Failed("no space left on device"));
+        nodes.get(A).write(isHung ? 1 : 0);
+        pass(1_700);
+        silence();
+        nodes.get(A).write(1);
+        pass(500);
+        assertEndIsNoEvidence();
+    }
+
+    @Test
+    void soMayOneThatHasReceivedALongMessage() {
+        begin(A, B);
+        delayed.add(new Link(A, B));
+        IntStream.range(0, 20).forEach(_ -> nodes.get(A).write(1));
+        for (int step = 0; step < 30; step++) {
+            nodes.get(B).run(new Event.Arriving(A));
+            pass(100);
+        }
+        trickle(15);
+        assertEndIsNoEvidence();
+    }
+
+    @Test
+    void aDelayThatCausedNoDropLeavesTheEvidence() {
+        begin(A, B);
+        Node b = nodes.get(B);
+        b.isDiskHung = true;
+        nodes.get(A).write(1);
+        pass(1_500);
+        b.run(new Event.Durable(b.log.last()));
+        deliver();
+        assertPromotionLoses(0);
+    }
+
+    @Test
+    void aStandbyThatHasJustReconnectedIsNotDroppedWhileItCanHaveEvidence() {
+        begin(A, B);
+        disconnect(A, B);
+        pass(300);
+        delayed.add(new Link(B, A));
+        connect(A, B);
+        deliver();
+        silence();
+        nodes.get(A).write(1);
+        pass(900);
+        assertPromotionLoses(0);
+    }
+
     @Test
     void aLateAnswerOfARestartedServerIsNoEvidence() {
         begin(A, B);
@@ -149,7 +291,7 @@ class DelayedEvidenceTest {
         pass(2_500);
         delayed.add(new Link(A, B));
         connect(A, B);
-        pass(600);
+        pass(2_000);
         assertTrue(a.acknowledges(), "a has resumed, and has dropped b");
         b.run(PROMOTE);
         delayed.clear();

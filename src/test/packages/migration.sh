@@ -71,10 +71,14 @@ systemctl stop understudy@heir
 ovsdb-tool create-cluster /var/lib/theirs/cluster.db "$schema" tcp:127.0.0.1:6643
 serve /var/lib/theirs/cluster.db
 insert tcp:127.0.0.1:6641 first
+insert tcp:127.0.0.1:6641 second
 record history
 understudy setup member --cluster --schema="$schema" --listen=none --address=127.0.0.1:6653
 systemctl start understudy@member
 ovsdb-client wait unix:/run/understudy/member.sock Theatre connected
+# It refuses the history of another database with the same name.
+if understudy migrate member --control=/run/theirs/db.ctl --history=/var/lib/understudy/heir.db.archive 2> /run/theirs/refusal; then exit 1; fi
+grep 'the old cluster lacks its rows' /run/theirs/refusal
 understudy migrate member --control=/run/theirs/db.ctl --history=/var/lib/understudy/history.db.archive
 understudy undo -t member "$(cat /run/theirs/history.id)" --yes
-[ "$(names tcp:127.0.0.1:6641)" = 'first ' ]
+[ "$(names tcp:127.0.0.1:6641)" = 'first second ' ]

@@ -1,6 +1,7 @@
 package dev.understudy.cli.migrate;
 
 import dev.understudy.cli.FatalException;
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.configuration.ArchiveSettings;
 import dev.understudy.serve.timeline.Timeline;
 import dev.understudy.store.archive.ArchiveBackup;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Gives the member of a new, empty cluster a copy of a recorder's archive, which it continues after a gap. The recorder may keep running. */
@@ -19,13 +21,19 @@ final class ArchiveHandover {
 
     private ArchiveHandover() {}
 
-    /** Restarts the instance. Its own archive so far is renamed. */
-    static void adopt(Target target, String database, Path recorded) {
+    /**
+     * Restarts the instance. Its own archive so far is renamed.
+     *
+     * @param source the old cluster
+     */
+    static void adopt(Target target, String source, String database, Path recorded) {
         Path archive = directory(target, database);
         long stamp = System.currentTimeMillis();
         Path copy = archive.resolveSibling(archive.getFileName() + ".copy-" + stamp);
         try {
-            Timeline.of(recorded).requireDatabase(database);
+            Timeline timeline = Timeline.of(recorded);
+            timeline.requireDatabase(database);
+            requireSharedRow(target, source, database, timeline.sampleRows());
             List<String> faults = ArchiveBackup.run(recorded, copy, false).faults();
             if (!faults.isEmpty()) {
                 throw new ArchiveException(faults.getFirst());
@@ -48,6 +56,15 @@ final class ArchiveHandover {
                     + (e instanceof IOException io ? IoErrors.reason(io) : e.getMessage()), e);
         } finally {
             target.programs.succeeds(List.of("rm", "-rf", "--", copy.toString()));
+        }
+    }
+
+    /** Otherwise a later undo or restore would write another site's rows. An archive does not name its cluster. */
+    private static void requireSharedRow(Target target, String source, String database, Map<String, UuidAtom> samples) {
+        String select = "[\"%s\",{\"op\":\"select\",\"table\":\"%s\",\"columns\":[\"_uuid\"],\"where\":[[\"_uuid\",\"==\",[\"uuid\",\"%s\"]]]}]";
+        if (!samples.isEmpty() && samples.entrySet().stream().noneMatch(row -> target.client("transact", source,
+                select.formatted(database, row.getKey(), row.getValue())).getFirst().startsWith("[{\"rows\":[{"))) {
+            throw new ArchiveException("the old cluster lacks its rows, so it is another cluster's or is outdated; give the current archive of its recorder");
         }
     }
 

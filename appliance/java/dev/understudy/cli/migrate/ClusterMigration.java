@@ -130,7 +130,7 @@ final class ClusterMigration {
         source.ask("ovsdb-server/add-remote", "punix:" + sourceSocket);
         prepareTls(sourceSocket);
         if (history != null) {
-            ArchiveHandover.adopt(target, database, history);
+            ArchiveHandover.adopt(target, "unix:" + sourceSocket, database, history);
             reconnectDestination();
         }
         // Removing the old leader would cost an election timeout, and clients that want the new leader can reach only this host at first.

@@ -9,6 +9,7 @@ import dev.understudy.data.engine.DatabaseSnapshot;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.data.schema.TableSchema;
+import dev.understudy.data.value.UuidAtom;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.store.archive.Archive;
 import dev.understudy.store.archive.ArchiveException;
@@ -27,7 +28,9 @@ import dev.understudy.store.disk.LocalDisk;
 import dev.understudy.store.storage.DatabaseCreator;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -260,6 +263,13 @@ public final class Timeline {
         if (!schema().name().equals(name)) {
             throw new ArchiveException("the archive holds database " + schema().name() + ", not " + name + "; check --db and --archive");
         }
+    }
+
+    /** One row of each table that has any, by the table's name. Reads the whole database. */
+    public Map<String, UuidAtom> sampleRows() {
+        Map<String, UuidAtom> rows = new HashMap<>();
+        present().forEachRow(_ -> true, (table, row) -> rows.putIfAbsent(table.name(), row.uuid()));
+        return rows;
     }
 
     /** Says which state the archive ends with. */

@@ -98,6 +98,8 @@ public final class Participation implements CopyEvents {
     private volatile boolean closed;
     private volatile boolean isResuming;
     private volatile boolean isInstalling;
+    /** How many full copies are in the mailbox. */
+    private final AtomicLong queuedCopies = new AtomicLong();
     /** How many full copies have been installed. */
     private final AtomicLong installs = new AtomicLong();
     /** What follows is used by what the mailbox does, one thing at a time. */
@@ -170,9 +172,9 @@ public final class Participation implements CopyEvents {
         return isResuming;
     }
 
-    /** Whether a full copy has arrived, and is being loaded and written. */
+    /** Whether a full copy has arrived, and is waiting for its turn, or is being loaded and written. */
     boolean isInstalling() {
-        return isInstalling;
+        return queuedCopies.get() > 0 || isInstalling;
     }
 
     RoleWatch watch() {
@@ -188,7 +190,20 @@ public final class Participation implements CopyEvents {
         if (copy != null && event instanceof Event.Received received) {
             copy.heardOf(received.message().epoch());
         }
-        post(() -> step(event));
+        if (event instanceof Event.Received(ServerId _, Message.Contents _)) {
+            queuedCopies.incrementAndGet();
+            post(() -> stepWithCopy(event));
+        } else {
+            post(() -> step(event));
+        }
+    }
+
+    private void stepWithCopy(Event event) {
+        try {
+            step(event);
+        } finally {
+            queuedCopies.decrementAndGet();
+        }
     }
 
     @Override
@@ -360,9 +375,12 @@ public final class Participation implements CopyEvents {
         watch.steps();
         means.trace().accept(event);
         List<Effect> effects = decide(event);
-        if (event instanceof Event.Received(ServerId _, Message.Contents(Epoch _, Position _, LocalCopy.Contents refused))
-                && effects.stream().noneMatch(Effect.Install.class::isInstance)) {
-            means.own().execute(refused::close);
+        if (event instanceof Event.Received(ServerId _, Message.Contents(Epoch _, Position _, LocalCopy.Contents contents))) {
+            if (effects.stream().anyMatch(Effect.Install.class::isInstance)) {
+                isInstalling = true;
+            } else {
+                means.own().execute(contents::close);
+            }
         }
         isResuming = participant.isResuming();
         LOG.debug("{}: effects: {}", database, effects);
@@ -458,10 +476,7 @@ public final class Participation implements CopyEvents {
             case Effect.Append(var entries) -> copy.append(entries);
             case Effect.AppendFork(Epoch epoch, Position parent, String reason) -> copy.appendFork(epoch, parent, reason);
             case Effect.Cut(Position end, boolean losesWrites) -> copy.cut(end, losesWrites);
-            case Effect.Install(Position at, Object contents, boolean losesWrites) -> {
-                isInstalling = true;
-                copy.install(at, (LocalCopy.Contents) contents, losesWrites);
-            }
+            case Effect.Install(Position at, Object contents, boolean losesWrites) -> copy.install(at, (LocalCopy.Contents) contents, losesWrites);
             case Effect.Release(long index) -> copy.release(index);
             case Effect.Seek(SortedSet<String> remotes) -> post.seek(this, remotes);
             case Effect.ReadRegister() -> register.read(answerTo(nowMs()));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.pair.protocol.Event;
 import dev.understudy.pair.protocol.InitialRole;
@@ -155,6 +156,19 @@ class ParticipationTest {
         Site.await("the write is released", () -> copy.released == copy.last().index());
         assertEquals(List.of(OTHER), disconnected);
         assertInstanceOf(ClientService.Active.class, copy.service);
+    }
+
+    /** Otherwise a replacement is reported as withdrawn, and then takes place. */
+    @Test
+    void aCopyCountsAsInstallingWhileItWaitsForFactsToBeSaved() {
+        beActive();
+        copy.isFull = true;
+        Epoch later = new Epoch(9, OTHER);
+        participation.tell(new Event.Received(OTHER, new Message.Superseded(later)));
+        participation.tell(new Event.Received(OTHER, new Message.Contents(later, copy.last(), "unrequested")));
+        assertTrue(participation.isInstalling());
+        copy.isFull = false;
+        Site.await("the copy is refused", () -> !participation.isInstalling());
     }
 
     @Test

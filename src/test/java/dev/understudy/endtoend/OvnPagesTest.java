@@ -49,9 +49,9 @@ class OvnPagesTest {
             browser.ask("document.querySelector('[name=find]').value = 'net-0042', document.querySelector('[name=find]').dispatchEvent("
                     + "new Event('input', {bubbles: true}))");
             browser.await("document.querySelectorAll('#rows tbody tr').length == 1");
-            browser.ask("document.querySelector('#rows tbody a').click()");
+            browser.follow("document.querySelector('#rows tbody a')");
             browser.await("document.querySelector('#row h2')?.textContent == 'net-0042 Logical_Switch'");
-            browser.ask("[...document.querySelectorAll('#c-ports a')].find(link => link.textContent == 'net-0042-3').click()");
+            browser.follow("[...document.querySelectorAll('#c-ports a')].find(link => link.textContent == 'net-0042-3')");
             browser.await("document.querySelector('#row h2')?.textContent == 'net-0042-3 Logical_Switch_Port'");
             assertEquals("net-0042", browser.ask("document.querySelector('#by-Logical_Switch-ports a').textContent"));
 
@@ -89,9 +89,9 @@ class OvnPagesTest {
         browser.await("document.querySelector('#activity .deleted')?.textContent == '1 deleted'");
         browser.open(address + "/history?db=OVN_Northbound&client=java");
         browser.await(deletion + " != null && !document.querySelector('#history').textContent.includes('ovn-northd')");
-        browser.ask(deletion + ".querySelector('a.id').click()");
+        browser.follow(deletion + ".querySelector('a.id')");
         browser.await("document.querySelector('#history pre')?.textContent.includes('deleted Logical_Switch net-0042')");
-        browser.ask("[...document.querySelectorAll('#history a')].find(link => link.textContent == 'net-0042').click()");
+        browser.follow("[...document.querySelectorAll('#history a')].find(link => link.textContent == 'net-0042')");
         browser.await("document.querySelector('#row')?.textContent.includes('is not in Logical_Switch now')"
                 + " && document.querySelector('#history').textContent.includes('inserted Logical_Switch net-0042')");
         browser.open(address + "/history?db=OVN_Southbound");

@@ -97,6 +97,16 @@ public final class Browser implements AutoCloseable {
     public void open(String address) {
         ask("window.isLeft = true");
         call("Page.navigate", Json.NODES.objectNode().put("url", address));
+        awaitNextPage();
+    }
+
+    /** Clicks the link that an expression gives, and returns when its page has loaded. */
+    public void follow(String link) {
+        ask("window.isLeft = true, " + link + ".click()");
+        awaitNextPage();
+    }
+
+    private void awaitNextPage() {
         await("!window.isLeft && document.readyState == 'complete'");
     }
 

@@ -5,9 +5,9 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Tells backups that keep their own register when the process of their active server has ended ({@link Event.Ended}). Used on the executor of
@@ -15,8 +15,8 @@ import java.util.Objects;
  */
 final class Departures {
     private final LocalServer home;
-    /** For each server that is still connected in another way, a lost connection that shows where it listens. */
-    private final Map<ServerId, PeerChannel> dialled = new HashMap<>();
+    /** For each server that is still connected in another way, and each database, a lost connection that shows where that server listens. */
+    private final Map<ServerId, Map<String, PeerChannel>> dialled = new HashMap<>();
 
     Departures(LocalServer home) {
         this.home = home;
@@ -26,18 +26,16 @@ final class Departures {
     void down(PeerLink link, Collection<PeerLink> remaining) {
         ServerId server = link.hello().server();
         if (link.isDialled()) {
-            dialled.put(server, link.connection());
+            link.databases().forEach(database -> dialled.computeIfAbsent(server, _ -> new TreeMap<>()).put(database, link.connection()));
         }
-        PeerChannel last = remaining.stream().anyMatch(other -> other.hello().server().equals(server)) ? null : dialled.remove(server);
-        List<Participation> backups = last == null ? List.of() : link.hello().databases().keySet().stream().map(home::find).filter(Objects::nonNull)
-                .map(LocalServer.Kept::participation).filter(participation -> needsEvidence(participation, server)).toList();
-        if (!backups.isEmpty()) {
-            last.ifPortIsClosed(() -> backups.forEach(backup -> backup.tell(new Event.Ended(server))));
+        if (dialled.containsKey(server) && remaining.stream().noneMatch(other -> other.hello().server().equals(server))) {
+            dialled.remove(server).forEach((database, lost) -> Optional.ofNullable(home.find(database)).map(LocalServer.Kept::participation)
+                    .filter(backup -> needsEvidence(backup, server)).ifPresent(backup -> lost.ifPortIsClosed(() -> backup.tell(new Event.Ended(server)))));
         }
     }
 
     private static boolean needsEvidence(Participation participation, ServerId server) {
-        RoleStatus status = participation == null || !participation.isAlone() ? null : participation.roleStatus();
+        RoleStatus status = participation.isAlone() ? participation.roleStatus() : null;
         return status != null && status.role() != RoleStatus.Role.REPLICA && status.epoch().active().equals(server);
     }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
@@ -236,6 +237,20 @@ class BootOrderTest {
         awaitWhole();
         b.stop();
         assertTrue(control(a, "understudy/promote").contains("active in epoch 3/a"));
+    }
+
+    /** The backup has a connection for each database. */
+    @Test
+    @Tag("soak")
+    void itHasSeenThatForEachDatabase() {
+        a = stage.member(Product.OURS, "a");
+        b = stage.member(Product.OURS, "b");
+        a.start(List.of("--server-name=a", "--active", DatabaseFile.create(ServerKind.PEER, directory, "nb-a", DatabaseFile.NORTHBOUND).toString()));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote(),
+                DatabaseFile.create(ServerKind.PEER, directory, "nb-b", DatabaseFile.NORTHBOUND).toString()));
+        Stream.of(a, b).forEach(member -> awaitHealth(member, "ok\n"));
+        a.kill();
+        assertEquals(2, control(b, "understudy/promote").lines().filter(line -> line.contains("active in epoch 2/b")).count());
     }
 
     @Test

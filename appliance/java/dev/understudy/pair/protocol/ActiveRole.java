@@ -272,7 +272,8 @@ final class ActiveRole implements Role {
         if (follower.isStreaming) {
             return nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
         }
-        boolean mayBeListening = self.isAlone() && connected.contains(server) && nowMs - follower.interruptedMs < self.timing.answerLimitMs();
+        boolean mayBeListening = self.isAlone() && connected.contains(server)
+                && nowMs - Math.max(follower.interruptedMs, follower.progressMs) < self.timing.answerLimitMs();
         return nowMs - follower.heardMs >= self.timing.graceMs() && nowMs >= reconnectMs && !mayBeListening;
     }
 

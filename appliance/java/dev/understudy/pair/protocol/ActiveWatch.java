@@ -54,7 +54,10 @@ final class ActiveWatch {
                 hear(sent.committed(), nowMs);
             }
             case Event.Arriving(ServerId from) when from.equals(epoch.active()) -> isArriving = true;
-            case Event.Cut _, Event.Installed _ -> received = 0;
+            case Event.Cut _, Event.Installed _ -> {
+                received = 0;
+                delayed = 0;
+            }
             case Event.Failed _ -> failedMs = nowMs;
             case Event.Received(ServerId from, Message.Follow question) when from.equals(epoch.active()) && question.isPromoting() -> {
                 heardMs = NEVER; // In a new epoch it goes on alone without a grace time.
@@ -64,6 +67,7 @@ final class ActiveWatch {
             case Event.Connected(ServerId peer) when peer.equals(epoch.active()) -> mayHaveResumed = true;
             case Event.Disconnected(ServerId peer) when peer.equals(epoch.active()) -> {
                 lostMs = lostMs == NEVER ? nowMs : lostMs;
+                isArriving = false;
                 ended = mayHaveResumed ? null : ended;
             }
             case Event.Ended(ServerId peer) when peer.equals(epoch.active()) && wasListening(nowMs) && wasKeepingUp() -> {
@@ -77,6 +81,11 @@ final class ActiveWatch {
             }
             default -> { }
         }
+    }
+
+    /** This server has requested a full copy, for which the active server may not wait. */
+    void awaitCopy() {
+        delayed = self.durable() + 1;
     }
 
     private void hear(long committed, long nowMs) {

@@ -216,6 +216,7 @@ final class FollowingRole implements Role {
     }
 
     private void copy(long nowMs) {
+        self.activeWatch.awaitCopy();
         show(RoleStatus.Condition.WAITING, "copying from " + source);
         ask(FollowerPhase.COPYING, new Message.Copy(self.seen(), self.settings.isReplica()), nowMs);
     }

@@ -255,6 +255,21 @@ class DelayedEvidenceTest {
         assertEndIsNoEvidence();
     }
 
+    /** As after a conversion. The heartbeats that arrive between the parts of the copy are old. */
+    @Test
+    void soMayOneThatWaitsForAFullCopy() {
+        begin(A, B);
+        Node a = nodes.get(A);
+        delayed.add(new Link(A, B));
+        a.run(new Event.Installed(a.log.last()));
+        nodes.get(B).run(new Event.Rejoin(true));
+        a.write(1);
+        pass(1_500);
+        assertEquals(Set.of(A, B), a.server.register().inSync());
+        trickle(5);
+        assertEndIsNoEvidence();
+    }
+
     @Test
     void aDelayThatCausedNoDropLeavesTheEvidence() {
         begin(A, B);

@@ -550,6 +550,9 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         if (options.failover().mode() != FailoverMode.MANUAL || pair(database).followsGroup()) {
             throw new AdministrationException("it does not offer Understudy's pair replication, which --sync-from=group and automatic failover require"
                     + "; follow an active Understudy server, or replicate from its address with --failover=manual");
+        } else if (Optional.ofNullable(all.get(database)).filter(Participation::leads).isPresent()) {
+            throw new AdministrationException("it does not offer Understudy's pair replication, and this server is active"
+                    + "; to replace this server's data with that server's, run: understudy demote");
         } else if (host != null) {
             leave(database, host, "its source does not offer Understudy's pair replication");
         }

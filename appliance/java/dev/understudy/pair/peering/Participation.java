@@ -167,6 +167,12 @@ public final class Participation implements CopyEvents {
         return watch.roleStatus();
     }
 
+    /** Whether this server is active, or is being promoted. */
+    public boolean leads() {
+        RoleStatus status = roleStatus();
+        return status != null && (status.isActive() || status.role() == RoleStatus.Role.PROMOTING);
+    }
+
     /** As {@link Participant#isResuming}. */
     public boolean isResuming() {
         return isResuming;

@@ -209,10 +209,15 @@ public final class Peers implements Participation.Post, AutoCloseable {
         });
     }
 
-    /** Whether a server can only be followed row by row for the time being: it follows another so itself. */
+    /**
+     * Whether a server can only be followed row by row for the time being: it follows another so itself. A standby whose file was rewritten says the same
+     * until it has reached its source, which must not follow it.
+     */
     boolean isRowByRow(Hello theirs, String database) {
         Hello.Described other = theirs.databases().get(database);
-        return home.find(database) != null && other != null && other.role().equals(Hello.Described.MIRROR);
+        LocalServer.Kept kept = home.find(database);
+        return kept != null && other != null && other.role().equals(Hello.Described.MIRROR)
+                && (kept.participation() == null || !kept.participation().leads() && !kept.participation().isResuming());
     }
 
     /**

@@ -367,8 +367,10 @@ public final class Group implements GroupView, AutoCloseable {
                 return;
             }
         } else if (member != null) {
-            Suspicion.Cause cause = outcome instanceof LivenessProbe.Outcome.NobodyThere ? Suspicion.Cause.CLOSED : noticed;
             long afterMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - noticedNanos);
+            // JGroups also closes links to living members, so a probe that times out after that shows only silence.
+            Suspicion.Cause cause = outcome instanceof LivenessProbe.Outcome.NobodyThere ? Suspicion.Cause.CLOSED
+                    : afterMs >= timeouts.probeMs() ? Suspicion.Cause.SILENT : noticed;
             later(() -> roster.suspected(run, new Suspicion(member.name(), cause, afterMs)));
         }
         channel.confirm(run);

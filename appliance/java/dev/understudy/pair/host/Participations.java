@@ -411,6 +411,12 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     @Override
+    public boolean wasActive(String database) {
+        DatabaseHost host = hosts.get(database);
+        return host != null && host.facts().wasActive();
+    }
+
+    @Override
     public boolean hasSource(String database) {
         return pair(database).source() != null;
     }

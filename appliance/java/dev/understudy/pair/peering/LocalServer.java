@@ -65,6 +65,9 @@ public interface LocalServer {
      */
     boolean isAsking(String database);
 
+    /** Whether this server was active last, also before a restart, and has not been demoted. */
+    boolean wasActive(String database);
+
     /** Whether a server to follow is configured for a database, connected or not. */
     boolean hasSource(String database);
 

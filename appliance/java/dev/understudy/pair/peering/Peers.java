@@ -173,7 +173,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         RoleStatus roleStatus = kept.participation() == null ? null : kept.participation().roleStatus();
         String role = replacing.contains(name) || follows && (kept.isMirror() || home.isNewcomer(name)) ? Hello.Described.REPLACING
                 : roleStatus != null ? roleStatus.role().toString()
-                : kept.isMirror() ? Hello.Described.MIRROR
+                : kept.isApart() ? Hello.Described.MIRROR
                 : kept.role();
         return new Hello.Described(roleStatus == null ? kept.last() : roleStatus.last(), SchemaSum.of(kept.schema()), kept.schema().version(), kept.epoch(),
                 role, kept.refusal());
@@ -209,15 +209,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
         });
     }
 
-    /**
-     * Whether a server can only be followed row by row for the time being: it follows another so itself. A standby whose file was rewritten says the same
-     * until it has reached its source, which must not follow it.
-     */
+    /** Whether a server can only be followed row by row for the time being: it follows another so itself. The last active server must not do that. */
     boolean isRowByRow(Hello theirs, String database) {
         Hello.Described other = theirs.databases().get(database);
         LocalServer.Kept kept = home.find(database);
         return kept != null && other != null && other.role().equals(Hello.Described.MIRROR)
-                && (kept.participation() == null || !kept.participation().leads() && !kept.participation().isResuming());
+                && (kept.participation() == null || !kept.participation().leads() && !home.wasActive(database));
     }
 
     /**

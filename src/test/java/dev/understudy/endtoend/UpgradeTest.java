@@ -97,24 +97,23 @@ class UpgradeTest {
         Waiting.until(PairStage.LIMIT, () -> member.logText().substring(from).contains(text), member::toString);
     }
 
-    /** The standby cannot dial at first, so the active server's connection is the first between them. */
+    /** A standby whose file was rewritten looks the same for a moment while it starts. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theActiveServerDoesNotFollowAStandbyWhoseFileWasRewritten(boolean restarts) throws IOException {
+    void theActiveServerDoesNotFollowAStandbyThatCopiesRows(boolean restarts) throws IOException {
         Member first = switchOverAndStop();
         Member second = pair.active();
-        upgrade(first, ServerKind.PEER);
+        int logged = second.logText().length();
+        first.start(List.of("--sync-from=" + second.remote(), "--sync-exclude-tables=Ledger:Mark"));
+        awaitLog(second, logged, first.remote() + ": connected to server");
+        awaitSerials(first, numbers(1, 20));
         if (restarts) {
             second.stop();
+            logged = second.logText().length();
             second.start();
+            awaitLog(second, logged, first.remote() + ": connected to server");
+            second.control("understudy/promote", "--force");
         }
-        int logged = second.logText().length();
-        first.start(List.of("--sync-from=unix:" + directory.resolve("nowhere")));
-        awaitLog(second, logged, "connected to server");
-        first.stop();
-        first.start(List.of("--sync-from=" + second.remote()));
-        awaitSerials(first, numbers(1, 20));
-        pair.awaitWritable();
         write(second, 21, 30);
         awaitSerials(first, numbers(1, 30));
     }

@@ -270,6 +270,11 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     @Override
+    public boolean wasActive(String database) {
+        return false;
+    }
+
+    @Override
     public boolean hasSource(String database) {
         return lazily == InitialRole.BACKUP;
     }

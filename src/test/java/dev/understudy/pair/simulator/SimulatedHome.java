@@ -45,6 +45,11 @@ final class SimulatedHome implements LocalServer, Membership {
     }
 
     @Override
+    public boolean wasActive(String database) {
+        return false;
+    }
+
+    @Override
     public boolean hasSource(String database) {
         return true;
     }

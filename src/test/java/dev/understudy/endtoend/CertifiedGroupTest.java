@@ -6,6 +6,7 @@ import dev.understudy.support.Certificates;
 import dev.understudy.support.pair.VotingPair;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,8 +17,19 @@ class CertifiedGroupTest {
 
     @Test
     void aWitnessWithACertificateLetsThePairFailOver() throws IOException {
+        failOver(Certificates.make(directory));
+    }
+
+    /** On a busy machine, a handshake with RSA takes longer than a probe may. */
+    @Test
+    @Tag("soak")
+    void soDoesOneWithAnRsaKey() throws IOException {
+        failOver(Certificates.makeWithRsa(directory));
+    }
+
+    private void failOver(Certificates certificates) throws IOException {
         try (PairStage stage = new PairStage(directory)) {
-            VotingPair pair = stage.votingPair(Certificates.makeWithRsa(directory).options("server").toArray(String[]::new));
+            VotingPair pair = stage.votingPair(certificates.options("server").toArray(String[]::new));
             PairStage.write(pair, 1, 3);
             pair.awaitInSync();
             pair.active().kill();

@@ -54,10 +54,6 @@ final class ActiveWatch {
                 hear(sent.committed(), nowMs);
             }
             case Event.Arriving(ServerId from) when from.equals(epoch.active()) -> isArriving = true;
-            case Event.Cut _, Event.Installed _ -> {
-                received = 0;
-                delayed = 0;
-            }
             case Event.Failed _ -> failedMs = nowMs;
             case Event.Received(ServerId from, Message.Follow question) when from.equals(epoch.active()) && question.isPromoting() -> {
                 heardMs = NEVER; // In a new epoch it goes on alone without a grace time.
@@ -86,6 +82,12 @@ final class ActiveWatch {
     /** This server has requested a full copy, for which the active server may not wait. */
     void awaitCopy() {
         delayed = self.durable() + 1;
+    }
+
+    /** The source has just answered a question, so the notice of any earlier drop has arrived. */
+    void follow() {
+        received = self.log.last().index();
+        delayed = 0;
     }
 
     private void hear(long committed, long nowMs) {

@@ -383,6 +383,7 @@ final class FollowingRole implements Role {
                         // Replicas learn it in the same way, also one that has had its answer and is about to ask for records.
                         connected.stream().filter(peer -> !peer.equals(source)).forEach(peer -> self.send(peer, new Message.AskAgain(self.seen())));
                     }
+                    self.activeWatch.follow();
                     stream(found, nowMs);
                 }
             }

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
-import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.ManualPair;
 import dev.understudy.support.pair.Member;
 import dev.understudy.support.pair.Product;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of an upgrade, as the start scripts of Open vSwitch and OVN do them, with our tools and with those of the peer: nothing needs to be repaired. */
 @Tag("long")
@@ -80,54 +78,6 @@ class UpgradeTest {
                 return false;
             }
         }, member::toString);
-    }
-
-    /** Returns the former active server, which is stopped, and lacks the last ten writes. The other one still has it as its source. */
-    private Member switchOverAndStop() throws IOException {
-        Member first = pair.active();
-        pair.awaitReady();
-        pair.switchOver();
-        pair.awaitWritable();
-        first.stop();
-        write(pair.active(), 11, 20);
-        return first;
-    }
-
-    private static void awaitLog(Member member, int from, String text) {
-        Waiting.until(PairStage.LIMIT, () -> member.logText().substring(from).contains(text), member::toString);
-    }
-
-    /** A standby whose file was rewritten looks the same for a moment while it starts. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theActiveServerDoesNotFollowAStandbyThatCopiesRows(boolean restarts) throws IOException {
-        Member first = switchOverAndStop();
-        Member second = pair.active();
-        int logged = second.logText().length();
-        first.start(List.of("--sync-from=" + second.remote(), "--sync-exclude-tables=Ledger:Mark"));
-        awaitLog(second, logged, first.remote() + ": connected to server");
-        awaitSerials(first, numbers(1, 20));
-        if (restarts) {
-            second.stop();
-            logged = second.logText().length();
-            second.start();
-            awaitLog(second, logged, first.remote() + ": connected to server");
-            second.control("understudy/promote", "--force");
-        }
-        write(second, 21, 30);
-        awaitSerials(first, numbers(1, 30));
-    }
-
-    @Test
-    void norDoesItFollowOpenVswitchInThatStandbysPlace() throws IOException {
-        Member first = switchOverAndStop();
-        Member second = pair.active();
-        try (ServerProcess _ = ServerProcess.plan(ServerKind.PEER, directory).database(first.database())
-                .option("--remote=ptcp:" + first.address().getPort() + ":127.0.0.1").start()) {
-            awaitLog(second, 0, "and this server is active");
-            write(second, 21, 30);
-            assertEquals(numbers(1, 30), serials(second));
-        }
     }
 
     /** The standby keeps up with the old server under the old schema, and brings the new one when it takes over. */

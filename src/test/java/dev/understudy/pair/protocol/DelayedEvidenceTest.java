@@ -271,6 +271,14 @@ class DelayedEvidenceTest {
     }
 
     @Test
+    void aWithdrawnRequestForACopyLeavesTheEvidence() {
+        begin(A, B);
+        nodes.get(B).run(new Event.Rejoin(true), new Event.Rejoin(false));
+        pass(3_000);
+        assertPromotionLoses(0);
+    }
+
+    @Test
     void aDelayThatCausedNoDropLeavesTheEvidence() {
         begin(A, B);
         Node b = nodes.get(B);

@@ -163,7 +163,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         pair.host.copy().setModel(settings.model());
         boolean takesPart = paired.set(pair.name(), settings);
         pair.settings = settings;
-        if (pair.source != null && isSameSource(before, settings, takesPart)) {
+        if (pair.source != null && !pair.source.isRetired() && isSameSource(before, settings, takesPart)) {
             pair.source.setFollowing(settings.backup());
             if (!settings.followsGroup()) {
                 pair.source.follow(settings.source());

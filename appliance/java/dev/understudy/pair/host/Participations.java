@@ -411,9 +411,11 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
     }
 
     @Override
-    public boolean wasActive(String database) {
+    public boolean leads(String database) {
         DatabaseHost host = hosts.get(database);
-        return host != null && host.facts().wasActive();
+        Participation participation = all.get(database);
+        return host != null && participation != null
+                && (participation.leads() || host.facts().wasActive() && beginning(pair(database), host.facts().facts()).isSureOfItself());
     }
 
     @Override
@@ -556,8 +558,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         if (options.failover().mode() != FailoverMode.MANUAL || pair(database).followsGroup()) {
             throw new AdministrationException("it does not offer Understudy's pair replication, which --sync-from=group and automatic failover require"
                     + "; follow an active Understudy server, or replicate from its address with --failover=manual");
-        } else if (Optional.ofNullable(all.get(database)).filter(Participation::leads).isPresent()) {
-            throw new AdministrationException("it does not offer Understudy's pair replication, and this server is active"
+        } else if (leads(database)) {
+            throw new AdministrationException("it does not offer Understudy's pair replication, and this server was active last"
                     + "; to replace this server's data with that server's, run: understudy demote");
         } else if (host != null) {
             leave(database, host, "its source does not offer Understudy's pair replication");

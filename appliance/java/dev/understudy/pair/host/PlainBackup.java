@@ -45,6 +45,8 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     private volatile boolean hasAnswered;
     /** Whether the source is to be followed; otherwise there is a connection for the case that Understudy is at the other end. */
     private volatile boolean following;
+    /** Whether the connection has ended for good, because the source was not to be followed and is of no other use. */
+    private volatile boolean isRetired;
     /** Whether the contents are not what the source thinks they are; used on the writer. */
     private boolean broken;
     /** Whether nothing is followed any more; used on the writer. */
@@ -92,6 +94,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
         if (!following) {
             LOG.info("{}: disconnecting from {} and not retrying, because it does not offer Understudy's pair replication"
                     + "; if you expected a pair, check --sync-from", name(), source);
+            isRetired = true;
             link.close();
             return SourceLink.NOBODY;
         } else if (!paired.mirror(name())) {
@@ -124,6 +127,10 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     /** Says whether the source is to be followed, from the next connection on. */
     void setFollowing(boolean now) {
         following = now;
+    }
+
+    boolean isRetired() {
+        return isRetired;
     }
 
     /** Connects anew at once, if the source is not being followed. */

@@ -65,8 +65,8 @@ public interface LocalServer {
      */
     boolean isAsking(String database);
 
-    /** Whether this server was active last, also before a restart, and has not been demoted. */
-    boolean wasActive(String database);
+    /** Whether this server is active in a pair, or is to resume that role after a restart. Its copy may then be the only current one. */
+    boolean leads(String database);
 
     /** Whether a server to follow is configured for a database, connected or not. */
     boolean hasSource(String database);

@@ -390,6 +390,7 @@ public final class PeerLink {
                 if (objection != null) {
                     fail(objection);
                 } else if (peers.isRowByRow(theirs, purpose.database())) {
+                    peers.routes().forgetTrouble(purpose.database(), theirs.server());
                     followPlain();
                 } else {
                     fingerprint = theirs.fingerprint();

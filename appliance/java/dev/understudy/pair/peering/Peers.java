@@ -212,9 +212,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
     /** Whether a server can only be followed row by row for the time being: it follows another so itself. The last active server must not do that. */
     boolean isRowByRow(Hello theirs, String database) {
         Hello.Described other = theirs.databases().get(database);
-        LocalServer.Kept kept = home.find(database);
-        return kept != null && other != null && other.role().equals(Hello.Described.MIRROR)
-                && (kept.participation() == null || !kept.participation().leads() && !home.wasActive(database));
+        return home.find(database) != null && other != null && other.role().equals(Hello.Described.MIRROR) && !home.leads(database);
     }
 
     /**

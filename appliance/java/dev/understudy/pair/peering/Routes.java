@@ -74,6 +74,12 @@ final class Routes {
         return !trouble.equals(view.troubles().get(new Key(database, server)));
     }
 
+    /** The database is no longer meant to be shared with that server. */
+    void forgetTrouble(String database, ServerId server) {
+        troubles.remove(new Key(database, server));
+        publish(List.of());
+    }
+
     /** Sets for which databases a connection may be used. */
     void set(PeerLink link, Map<String, Participation> shared, Map<String, String> newTroubles) {
         List<Runnable> reports = new ArrayList<>();

@@ -270,7 +270,7 @@ final class Site implements LocalServer, AutoCloseable {
     }
 
     @Override
-    public boolean wasActive(String database) {
+    public boolean leads(String database) {
         return false;
     }
 

@@ -45,7 +45,7 @@ final class SimulatedHome implements LocalServer, Membership {
     }
 
     @Override
-    public boolean wasActive(String database) {
+    public boolean leads(String database) {
         return false;
     }
 

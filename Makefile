@@ -34,7 +34,7 @@ Test:
   release-check *   run every suite that CI does not (SUITES=, MINUTES=20, SEED=)
   test-packages *   test the release, the container image and the manual on temporary machines
   test-s3 *         back up to an S3 server on loopback
-  test-newest       compare with Debian's newest Open vSwitch and OVN
+  test-newest       compare with Debian's newest Open vSwitch and OVN, and at length with the installed ones
   test-pacemaker *  test on real Pacemaker clusters
   test-pacemaker3 * do the same with Pacemaker 3
   test-upgrade *    upgrade from the last release during faults
@@ -129,7 +129,7 @@ test-newest: build target/newest-peer target/stable-peer
 	$(WITH_SIGNALS) $(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/newest-peer -Dunderstudy.differential.transactions=100000 \
 		-Dtest='dev/understudy/endtoend/commands/*Test,dev/understudy/endtoend/differential/*Test,CompatibilityTest,LibovsdbTest,TlsMatrixTest,ControllerRequestsTest,OvnRecorderTest,$(CLIENT_TESTS)'
 	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.newest=target/stable-peer -Dtest='$(CLIENT_TESTS)'
-	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest
+	$(MVN) -B test -Dserver.jvm.options= -Dunderstudy.differential.transactions=100000 -Dtest=DifferentialTest,CommandLinesTest,FailoverClientsTest,DeployersTest
 
 target/newest-peer:
 	src/test/bin/newest-peer $@

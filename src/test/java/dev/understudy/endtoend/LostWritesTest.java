@@ -82,6 +82,7 @@ class LostWritesTest {
     }
 
     @Test
+    @Tag("soak")
     void itsServerTakesOverInADrainAndInAFailover() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
             VotingPair pair = stage.votingPair("--forward-writes", "--pair-model=clustered");

@@ -72,6 +72,7 @@ class PackedRowsMemoryTest {
 
     /** As objects, the deleted rows would take more than the whole heap. */
     @Test
+    @Tag("soak")
     void theDigestFollowsABulkDelete() throws IOException {
         try (ServerProcess server = start(file(24_000, 60, 60, 6))) {
             assertVerifies(server);

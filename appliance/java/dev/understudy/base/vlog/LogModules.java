@@ -38,7 +38,7 @@ final class LogModules {
 
     /** Libraries that log through SLF4J: the start of their loggers' names, and the module these belong to. */
     private static final String[][] LIBRARIES = {
-        {"io.netty.", "netty"}, {"org.jgroups.", "jgroups"}, {"org.apache.ratis.", "ratis"},
+        {"io.netty.", "netty"}, {"org.jgroups.", "jgroups"}, {"dev.understudy.net.group.FailureDetector", "jgroups"}, {"org.apache.ratis.", "ratis"},
     };
 
     /** The module of every logger of a library not listed. */

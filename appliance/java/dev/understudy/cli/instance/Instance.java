@@ -8,7 +8,6 @@ import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.pair.host.SourceMark;
 import dev.understudy.pair.vote.VoteDirectory;
-import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.server.assembly.StoredDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +92,7 @@ public record Instance(String name, String kind, List<String> arguments, List<St
     /** Those of its ports that are for the other members of its group and its clusters. */
     public SortedSet<Integer> memberPorts() {
         SortedSet<Integer> ports = new TreeSet<>();
-        member().ifPresent(own -> ports.addAll(List.of(own.port(), own.port() + VoteSettings.PORT_OFFSET)));
+        member().ifPresent(own -> ports.add(own.port()));
         if (!kind.equals(WITNESS)) {
             databases().stream().map(Instance::membership).filter(member -> member != null).map(member -> CLUSTER_PORT.matcher(member.localAddress()))
                     .filter(Matcher::matches).forEach(address -> ports.add(Integer.valueOf(address.group(1))));

@@ -308,7 +308,6 @@ final class PairOptionsReader {
                     + FailoverSettings.LEAST_VOTERS + " voters or more, so that a majority remains if one fails; "
                     + (group.members().size() < FailoverSettings.LEAST_VOTERS ? "add a server or a witness" : "list more members of --group"));
         }
-        checkVotePorts(group, names);
         return names;
     }
 
@@ -322,17 +321,6 @@ final class PairOptionsReader {
             }
         }
         return names;
-    }
-
-    private void checkVotePorts(GroupSettings group, SortedSet<String> names) {
-        for (MemberAddress voter : group.members()) {
-            for (MemberAddress other : group.members()) {
-                if (names.contains(voter.name()) && voter.host().equals(other.host()) && voter.port() + FailoverSettings.VOTE_PORT_OFFSET == other.port()) {
-                    throw wrong("--group", members, "voter " + voter.name() + " also uses port " + other.port() + ", the one after its own; give "
-                            + other.name() + " another port");
-                }
-            }
-        }
     }
 
     /** Where others shall reach this server, if the operator says it. */

@@ -3,7 +3,6 @@ package dev.understudy.cli.site;
 import dev.understudy.cli.SpellingSuggestion;
 import dev.understudy.cli.site.Site.Failover;
 import dev.understudy.net.group.MemberAddress;
-import dev.understudy.pair.vote.VoteSettings;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,7 +138,6 @@ final class SiteRules {
             claim(place + "/cluster-port", database.clusterPort(), database);
         } else if (site.failover() == Failover.WITNESS || site.failover() == Failover.PACEMAKER) {
             claim(place + "/group-port", database.groupPort(), database);
-            claim(place + "/group-port", database.groupPort() + VoteSettings.PORT_OFFSET, database);
         }
     }
 

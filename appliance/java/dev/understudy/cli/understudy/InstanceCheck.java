@@ -146,16 +146,16 @@ final class InstanceCheck implements ReadinessWatch.Plan {
     }
 
     private void plan(WitnessSettings witness) throws GroupException {
-        plan(Group.outside(witness.group(), witness.hasCertificates() ? tls::engines : null), witness.voters());
+        plan(Group.outside(witness.group()), witness.voters());
     }
 
     private void plan(ServerSettings server) throws GroupException {
         FailoverSettings failover = server.failover();
         SyncSettings sync = server.configuration().sync();
         if (failover.group() != null) {
-            plan(Group.outside(failover.group(), server.tls().forGroup(tls)), failover.voters());
+            plan(Group.outside(failover.group()), failover.voters());
         } else if (sync.source() != null && !sync.replica()) {
-            RemoteList.of(sync.source()).remotes().forEach(remote -> probe(remote, () -> RemoteProbe.inquire("the partner", remote, tls)));
+            RemoteList.of(sync.source()).remotes().forEach(remote -> probe(remote, _ -> RemoteProbe.inquire("the partner", remote, tls)));
         }
         for (Path database : server.readConfiguration().configuration().files().stream().filter(Files::exists).toList()) {
             probes.add(HostProbes.disk(database.toString(), database.toAbsolutePath().getParent(), database.toFile()::length));
@@ -175,7 +175,7 @@ final class InstanceCheck implements ReadinessWatch.Plan {
         settings.putAll(GroupProbes.settings(group, voters));
         probes.addAll(GroupProbes.local(group));
         probeOwn("tcp:" + group.settings().own().place());
-        group.settings().others().forEach(member -> probe(member.name(), () -> GroupProbes.inquire(group, member)));
+        group.settings().others().forEach(member -> probe(member.name(), tests -> GroupProbes.inquire(group, member, tests)));
     }
 
     private void plan(ClusterHeader member, SecretFiles secret) {
@@ -192,7 +192,7 @@ final class InstanceCheck implements ReadinessWatch.Plan {
         List<Address> others = listed.stream().map(Address::new).filter(other -> !other.equals(own) && !other.isUnix()).toList();
         probeOwn(own.text());
         probes.add(HostProbes.memberName(member.name(), own.host(), others.stream().map(Address::host).toList(), credentials.at(own) != null));
-        others.forEach(other -> probe(other.text(), () -> {
+        others.forEach(other -> probe(other.text(), _ -> {
             try (Caller caller = new Caller(other, directories.instancesRun(), credentials.at(other))) {
                 caller.handshake();
                 return null;
@@ -214,9 +214,9 @@ final class InstanceCheck implements ReadinessWatch.Plan {
 
     /** A host that refuses the connection has not started its server yet, which is no fault at this point. */
     private void probe(String peer, Probe.Action action) {
-        probes.add(Probe.ofPeer(Probe.ALL, peer, () -> {
+        probes.add(Probe.ofPeer(Probe.ALL, peer, tests -> {
             try {
-                Profile profile = action.run();
+                Profile profile = action.run(tests);
                 // Its own probes fail as long as this instance is missing.
                 return profile == null ? null : profile.onlySettings();
             } catch (IOException e) {

@@ -14,7 +14,6 @@ import dev.understudy.cli.instance.ServiceAccount;
 import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.net.socket.RemoteList;
-import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.store.disk.FilePaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -327,12 +326,7 @@ final class SetupCommand {
         steps.group(group, secret);
         List<String> lines = new ArrayList<>(InstanceLines.group(own, group, secret));
         int port = members.get(names.indexOf(own)).port();
-        try {
-            ports.check(port);
-            ports.check(port + VoteSettings.PORT_OFFSET);
-        } catch (FatalException e) {
-            throw new FatalException(e.getMessage() + " (a member needs two free ports: the one in --group, here " + port + ", and the next)", e);
-        }
+        ports.check(port);
         // The other instance may not have marked its directory yet.
         if (instances.others(name).stream().anyMatch(other -> other.member().filter(member -> member.name().equals(own)).isPresent())) {
             lines.add(InstanceLines.votes(InstanceLines.numberedVotes(directories, own, port), isWitness));

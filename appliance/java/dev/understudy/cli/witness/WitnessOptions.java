@@ -13,7 +13,6 @@ import dev.understudy.net.group.GroupException;
 import dev.understudy.net.group.GroupSettings;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.pair.vote.Electorate;
-import dev.understudy.pair.vote.VoteSettings;
 import dev.understudy.pair.vote.Voter;
 import dev.understudy.server.control.Version;
 import java.nio.file.Path;
@@ -95,7 +94,7 @@ final class WitnessOptions {
     private Electorate electorate(GroupSettings group) {
         List<Voter> all = new ArrayList<>();
         for (MemberAddress member : group.members()) {
-            all.add(new Voter(member.name(), member.host(), member.port() + VoteSettings.PORT_OFFSET));
+            all.add(new Voter(member.name(), member.host(), member.port()));
         }
         Electorate electorate;
         try {

@@ -69,7 +69,7 @@ final class WitnessProgram {
         }
         daemon.begin(settings.daemon(), true);
         Tls tls = certificates(settings);
-        Group group = join(settings, tls);
+        Group group = join(settings);
         VotedRegisters registers = vote(settings, group);
         group.listen(new GroupListener() {
             @Override
@@ -98,9 +98,9 @@ final class WitnessProgram {
         daemon.awaitEnd();
     }
 
-    private Group join(WitnessSettings settings, Tls tls) {
+    private Group join(WitnessSettings settings) {
         try {
-            return daemon.teardown().add(Group.open(settings.group(), settings.hasCertificates() ? tls::engines : null, () -> PUBLICATION));
+            return daemon.teardown().add(Group.open(settings.group(), () -> PUBLICATION));
         } catch (GroupException e) {
             throw new FatalException(e.getMessage(), e);
         }
@@ -121,7 +121,7 @@ final class WitnessProgram {
         Path directory = settings.directory() != null ? settings.directory()
                 : new VoteDirectory(settings.group().own(), settings.group().members(), List.of(), daemon.directories().database()).claim();
         try {
-            VoteSettings vote = new VoteSettings(settings.electorate(), directory, group.secretFiles()::secrets, settings.repairsItself());
+            VoteSettings vote = new VoteSettings(settings.electorate(), directory, settings.repairsItself(), group.network());
             return daemon.teardown().add(VotedRegisters.open(vote));
         } catch (IOException e) {
             throw new FatalException(directory + ": cannot vote: " + e.getMessage(), e);

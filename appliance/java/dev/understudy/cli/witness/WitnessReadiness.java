@@ -48,8 +48,8 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
         probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "", Remedy.of("on each voter run", "understudy", "check"),
                 registers.upkeep()::probeRegister).expectingPass(isSettled));
         group.settings().others().stream().filter(member -> voters.contains(member.name()))
-                .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), () -> {
-                    Profile profile = GroupProbes.inquire(group, member);
+                .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), tests -> {
+                    Profile profile = GroupProbes.inquire(group, member, tests);
                     if (profile.fault().isEmpty()) {
                         registers.upkeep().probe(member.name());
                     }
@@ -61,6 +61,11 @@ final class WitnessReadiness implements ReadinessWatch.Plan {
     @Override
     public SortedMap<String, String> settings() {
         return GroupProbes.settings(group, voters);
+    }
+
+    @Override
+    public Object credentials() {
+        return group.secretFiles().state().fingerprint();
     }
 
     @Override

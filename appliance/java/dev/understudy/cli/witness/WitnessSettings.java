@@ -17,7 +17,7 @@ import java.util.List;
  * @param directory where it keeps its vote; null for the default
  * @param unixctl its control socket, or null for none
  * @param repairsItself whether it quarantines a damaged log and joins the other voters again
- * @param tls its certificate, which it needs if the servers have theirs
+ * @param tls its certificate, for HTTPS
  * @param http null unless it answers over HTTP
  */
 public record WitnessSettings(GroupSettings group, Electorate electorate, Path directory, DaemonOptions daemon, Path unixctl, boolean repairsItself,

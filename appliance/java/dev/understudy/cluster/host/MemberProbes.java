@@ -6,6 +6,7 @@ import dev.understudy.cluster.raft.MemberStatus;
 import dev.understudy.net.rpc.Address;
 import dev.understudy.net.socket.HostNames;
 import dev.understudy.net.socket.IpText;
+import dev.understudy.serve.readiness.ConnectionTests;
 import dev.understudy.serve.readiness.HostProbes;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.readiness.Profile;
@@ -33,22 +34,24 @@ final class MemberProbes {
         if (member != null && !others.isEmpty()) {
             probes.add(HostProbes.disk(state.name(), host.directory(), state::sizeBytes));
             others.stream().filter(MemberStatus.Peer::votes)
-                    .forEach(peer -> probes.add(Probe.ofPeer(state.name(), Member.shortName(peer.id()), () -> inquire(member, peer))
+                    .forEach(peer -> probes.add(Probe.ofPeer(state.name(), Member.shortName(peer.id()), tests -> inquire(member, peer, tests))
                             .expectingPass(peer.isConnected())));
         }
         return probes;
     }
 
-    private static Profile inquire(Member member, MemberStatus.Peer peer) throws IOException {
+    private static Profile inquire(Member member, MemberStatus.Peer peer, ConnectionTests tests) throws IOException {
         Address address = new Address(peer.address());
-        try (MemberClient client = new MemberClient(member.settings())) {
-            if (!address.isUnix()) {
-                // The connection would fall back on the last known address, which a restart forgets.
-                HostNames.resolve(address.host());
+        String name = Member.shortName(peer.id());
+        // A connection would fall back on the last known address, which a restart forgets.
+        Object place = address.isUnix() ? address : Probe.reach(name, peer.address(), () -> HostNames.resolve(address.host()));
+        byte[] answer = Probe.reach(name, peer.address(), () -> member.query(peer.id(), ClusterMessage.PROFILE.alone()).join());
+        Profile profile = Profile.decode(new String(answer, StandardCharsets.UTF_8));
+        tests.run(peer.address(), List.of(place, profile.settings()), () -> {
+            try (MemberClient client = new MemberClient(member.settings())) {
+                Probe.reach(name, peer.address(), () -> client.ask(peer.id(), peer.address(), ClusterMessage.PROFILE.alone()));
             }
-            return Profile.decode(new String(client.ask(peer.id(), peer.address(), ClusterMessage.PROFILE.alone()), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw Probe.unreachable(Member.shortName(peer.id()), peer.address(), e);
-        }
+        });
+        return profile;
     }
 }

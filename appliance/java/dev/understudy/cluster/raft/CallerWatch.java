@@ -40,9 +40,4 @@ public final class CallerWatch implements Responder {
         }
         throw new IOException("that server is waiting to repair its file");
     }
-
-    @Override
-    public void disconnected() {
-        // It follows no leader.
-    }
 }

@@ -40,11 +40,6 @@ public final class EmptyMember implements AutoCloseable {
                     default -> throw new IOException("that voter has no log, and has not joined the failover group yet");
                 });
             }
-
-            @Override
-            public void disconnected() {
-                // It follows no leader.
-            }
         });
         port.open();
     }

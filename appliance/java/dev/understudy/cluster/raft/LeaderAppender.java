@@ -46,7 +46,9 @@ final class LeaderAppender extends LogAppenderBase {
     private static final long GATHER_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(16);
     /** How often the appender checks whether it may send entries that {@link RatisLeader#sendableEnd} withholds. */
     private static final long WITHHELD_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** The pause after a failure doubles from the first value to the second. */
     private static final int RETRY_MS = 100;
+    private static final int RETRY_LIMIT_MS = 400;
     /** Each attempt reads and sends the whole snapshot. */
     private static final int SNAPSHOT_RETRY_MS = 1_000;
     private static final int COMPACTION_LOOK_MS = 20;
@@ -154,6 +156,7 @@ final class LeaderAppender extends LogAppenderBase {
     }
 
     private void serve() throws InterruptedException {
+        int retryMs = RETRY_MS;
         while (isRunning()) {
             try {
                 step();
@@ -162,9 +165,10 @@ final class LeaderAppender extends LogAppenderBase {
                     RAFT_LOG.debug("cannot replicate the log to server {}: {}; retrying", getFollowerId(), e.toString());
                 }
                 noteFailure(e);
+                retryMs = answers ? RETRY_MS : Math.min(2 * retryMs, RETRY_LIMIT_MS);
                 answers = false;
                 catchUps.setBehind(this, false);
-                Thread.sleep(RETRY_MS);
+                Thread.sleep(retryMs);
             } catch (IllegalStateException e) {
                 // Ratis says so when its term is over.
                 if (isRunning()) {

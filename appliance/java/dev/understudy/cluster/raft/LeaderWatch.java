@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
  * that is wrong about this disturbs nobody, since the others say no in the first phase of the election.
  */
 final class LeaderWatch {
-    /** A process that ends closes its sockets one after the other, so its port is tried more than once. */
-    private static final int PROBES = 3;
-    private static final int PROBE_PAUSE_MS = 10;
+    /** How long the other members get to notice the end too. */
+    private static final int NOTICE_MS = 10;
+
     /** Members stand one after the other, so that they do not split the votes. One whose log is too short is not elected. */
     private static final int TURN_MS = 40;
     /** The others may not have noticed yet in the first round. */
@@ -44,7 +44,7 @@ final class LeaderWatch {
             RaftServer.Division division = member.division();
             long term = division.getInfo().getCurrentTerm();
             RaftPeerId leader = division.getInfo().getLeaderId();
-            if (leader != null && division.getInfo().isFollower() && isGone(leader)) {
+            if (leader != null && division.getInfo().isFollower() && member.transport().isRefused(leader)) {
                 replace(division, leader, term);
                 retrySplitVote(division, term);
             }
@@ -55,16 +55,6 @@ final class LeaderWatch {
         } finally {
             isLooking.set(false);
         }
-    }
-
-    private boolean isGone(RaftPeerId leader) throws IOException, InterruptedException {
-        for (int probe = 0; probe < PROBES; probe++) {
-            if (member.transport().isRefused(leader)) {
-                return true;
-            }
-            Thread.sleep(PROBE_PAUSE_MS);
-        }
-        return false;
     }
 
     private void retrySplitVote(RaftServer.Division division, long lostTerm) throws InterruptedException {
@@ -87,7 +77,7 @@ final class LeaderWatch {
         List<RaftPeerId> candidates = division.getRaftConf().getCurrentPeers().stream().map(RaftPeer::getId).filter(id -> !id.equals(leader))
                 .sorted(Comparator.comparing(RaftPeerId::toString)).toList();
         member.internals().forgetLeader(term);
-        Thread.sleep(PROBE_PAUSE_MS);
+        Thread.sleep(NOTICE_MS);
         for (int turn = 0; turn < ROUNDS * candidates.size() && division.getInfo().getCurrentTerm() == term; turn++) {
             if (candidates.get(turn % candidates.size()).equals(division.getId())) {
                 member.internals().stand(term, member.elections()::countTimeout);

@@ -68,6 +68,7 @@ final class MemberResponder implements Responder {
             case INFO -> now(ClientProtoUtils.toGroupInfoReplyProto(
                     voter(division).getGroupInfo(ClientProtoUtils.toGroupInfoRequest(GroupInfoRequestProto.parseFrom(request)))));
             case CONFIGURATION -> configure(division, ClientProtoUtils.toSetConfigurationRequest(SetConfigurationRequestProto.parseFrom(request)));
+            case HEARTBEATS, PROFILE -> throw new IOException("unknown call");
         };
     }
 
@@ -213,7 +214,7 @@ final class MemberResponder implements Responder {
     }
 
     @Override
-    public void disconnected() {
+    public void leaderDisconnected() {
         watch.look();
     }
 }

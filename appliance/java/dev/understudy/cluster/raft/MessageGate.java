@@ -124,7 +124,7 @@ final class MessageGate implements Responder {
             case SNAPSHOT -> InstallSnapshotReplyProto.newBuilder().setServerReply(header).setTerm(term).setResult(InstallSnapshotResult.NOT_LEADER).build();
             case VOTE -> RequestVoteReplyProto.newBuilder().setServerReply(header).setTerm(term).build();
             case ELECTION -> StartLeaderElectionReplyProto.newBuilder().setServerReply(header).build();
-            case MESSAGE, CONFIGURATION, CLUSTER, INFO -> RaftClientReplyProto.newBuilder().setRpcReply(header).build();
+            case MESSAGE, CONFIGURATION, CLUSTER, INFO, HEARTBEATS, PROFILE -> RaftClientReplyProto.newBuilder().setRpcReply(header).build();
         };
     }
 
@@ -148,7 +148,7 @@ final class MessageGate implements Responder {
     }
 
     @Override
-    public void disconnected() {
-        responder.disconnected();
+    public void leaderDisconnected() {
+        responder.leaderDisconnected();
     }
 }

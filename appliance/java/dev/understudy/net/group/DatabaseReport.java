@@ -24,11 +24,6 @@ public record DatabaseReport(String database, Role role, String lineage, long ep
     /** No text is longer when it arrives, counted in UTF-8. */
     public static final int TEXT_LIMIT_BYTES = 512;
 
-    DatabaseReport with(String itsSource, boolean whetherFit) {
-        return new DatabaseReport(database, role, lineage, epoch, active, durable, released, isInSync, policy, health, state, sinceMs, reason, itsSource,
-                whetherFit);
-    }
-
     /** What a member is for a database. */
     public enum Role {
         /** It executes transactions. */

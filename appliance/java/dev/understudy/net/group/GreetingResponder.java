@@ -1,87 +1,117 @@
 package dev.understudy.net.group;
 
-import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
+import dev.understudy.net.rpc.Call;
+import dev.understudy.net.rpc.SharedConnection;
+import dev.understudy.net.rpc.SharedNetwork;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Answers those who have proved that they know the secret. Any thread may ask; a question about a third member takes as long as asking that one. */
-final class GreetingResponder {
-    private static final Logger LOG = LoggerFactory.getLogger("group");
-
+/** Answers the calls of processes that know the secret, and sends this member's heartbeats to the members among them. Thread-safe; nothing blocks. */
+final class GreetingResponder implements SharedNetwork.Owner {
     private final GroupSettings settings;
-    private final Incarnation self;
-    private final Links links;
     private final Roster roster;
-    private final Predicate<String> suspicion;
-    private final RepeatedWarnings complaints;
+    private final RepeatedWarnings warnings;
+    private final Supplier<String> profile;
+    private final Consumer<String> onGreeting;
 
-    /** @param suspicion says whether this member cannot reach another one of the list; may take as long as asking that one */
-    GreetingResponder(GroupSettings settings, Incarnation self, Links links, Roster roster, Predicate<String> suspicion, RepeatedWarnings complaints) {
+    /** Guarded by this object, as is {@link #heartbeat}. */
+    private final Set<SharedConnection> listeners = new HashSet<>();
+    /** Null before the first. */
+    private byte[] heartbeat;
+
+    /** @param onGreeting gets the name of a member that has connected */
+    GreetingResponder(GroupSettings settings, Roster roster, RepeatedWarnings warnings, Supplier<String> profile, Consumer<String> onGreeting) {
         this.settings = settings;
-        this.self = self;
-        this.links = links;
         this.roster = roster;
-        this.suspicion = suspicion;
-        this.complaints = complaints;
+        this.warnings = warnings;
+        this.profile = profile;
+        this.onGreeting = onGreeting;
     }
 
-    GreetingAnswer answer(Greeting greeting, InetSocketAddress from, Supplier<String> profile, byte[] publication) {
-        String refusal = refusal(greeting);
-        if (!refusal.isEmpty()) {
-            complaints.about("refused " + greeting.name(), "refused group member " + greeting.name() + " at " + from.getAddress().getHostAddress()
-                    + ": " + refusal);
-            return new GreetingAnswer(settings.name(), self, false, refusal, "");
+    /** A request for heartbeats is answered with this member's name, so that the caller can leave an address that leads to the wrong member. */
+    @Override
+    public byte[] answer(SharedConnection from, Call call, byte[] request) throws IOException {
+        Greeting greeting = GroupCodec.greeting(request);
+        boolean isRecipient = greeting.recipient().equals(settings.name());
+        if (call == Call.PROFILE && !isRecipient) {
+            throw new IOException(wrongMember(settings.name()));
+        } else if (call == Call.PROFILE) {
+            requireListed(greeting);
+            return profile.get().getBytes(StandardCharsets.UTF_8);
+        } else if (isRecipient) {
+            requireListed(greeting);
+            subscribe(from, greeting);
         }
-        complaints.settle("refused " + greeting.name());
+        return settings.name().getBytes(StandardCharsets.UTF_8);
+    }
+
+    static String wrongMember(String found) {
+        return "member " + found + " answers at that address; check --group";
+    }
+
+    private void requireListed(Greeting greeting) throws IOException {
+        if (roster.member(greeting.name()) == null) {
+            throw refusal(greeting, greeting.name() + " is not in the --group of " + settings.name() + "; give all members the same --group");
+        }
         compareLists(greeting);
-        boolean isSuspected = greeting.purpose() == Greeting.Purpose.QUESTION && suspicion.test(greeting.subject());
-        return new GreetingAnswer(settings.name(), self, isSuspected, "", switch (greeting.subject()) {
-            case Greeting.PROFILE -> profile.get();
-            case Greeting.PUBLICATION -> PublicationPoll.reply(publication);
-            default -> "";
-        });
     }
 
-    private String refusal(Greeting greeting) {
-        String name = greeting.name();
-        if (settings.members().stream().noneMatch(member -> member.name().equals(name))) {
-            return name + " is not in the --group of " + settings.name() + "; give all members the same --group";
+    private void subscribe(SharedConnection from, Greeting greeting) throws IOException {
+        if (roster.isPresentAsAnotherRun(greeting.name(), greeting.run())) {
+            throw refusal(greeting, "another process is already running as member " + greeting.name()
+                    + "; if this persists, give each member its own --server-name");
         }
-        if (!greeting.incarnation().isOf(name)) {
-            return "member " + name + " sent an internal ID that belongs to another name; please report this bug";
+        warnings.settle("refused " + greeting.name());
+        // The caller need not send anything more. If it has gone, writing the heartbeats fails.
+        from.allowSilence();
+        synchronized (this) {
+            listeners.add(from);
+            if (heartbeat != null) {
+                from.announce(heartbeat);
+            }
         }
-        if (greeting.purpose() != Greeting.Purpose.CHANNEL && !greeting.subject().equals(Greeting.PUBLICATION)) {
-            return "";
-        }
-        // JGroups closes links when its view changes, so a member may be present without one. A probe of its address then reveals a restart.
-        boolean isTaken = Stream.of(links.linked(name), roster.presentRun(name))
-                .anyMatch(run -> !run.equals(Incarnation.NONE) && !run.equals(greeting.incarnation()));
-        return isTaken ? "another process is already running as member " + name + "; if this persists, give each member its own --server-name" : "";
+        onGreeting.accept(greeting.name());
+    }
+
+    private IOException refusal(Greeting greeting, String reason) {
+        warnings.about("refused " + greeting.name(), "refused group member " + greeting.name() + ": " + reason);
+        return new IOException(reason);
     }
 
     private void compareLists(Greeting greeting) {
-        if (greeting.members().equals(settings.list())) {
-            complaints.settle("list of " + greeting.name());
+        List<String> lacking = settings.list().stream().filter(member -> !greeting.members().contains(member)).toList();
+        List<String> extra = greeting.members().stream().filter(member -> !settings.list().contains(member)).toList();
+        if (lacking.isEmpty() && extra.isEmpty()) {
+            warnings.settle("list of " + greeting.name());
             return;
         }
-        Set<String> own = new LinkedHashSet<>(List.of(settings.list().split(",")));
-        Set<String> others = new LinkedHashSet<>(List.of(greeting.members().split(",")));
-        Set<String> lacking = new LinkedHashSet<>(own);
-        lacking.removeAll(others);
-        others.removeAll(own);
-        if (lacking.isEmpty() && others.isEmpty()) {
-            LOG.debug("member {} has the same --group in a different order", greeting.name());
-            return;
-        }
-        complaints.about("list of " + greeting.name(), "member " + greeting.name() + " has a different --group:"
+        warnings.about("list of " + greeting.name(), "member " + greeting.name() + " has a different --group:"
                 + (lacking.isEmpty() ? "" : " it lacks " + String.join(",", lacking))
-                + (lacking.isEmpty() || others.isEmpty() ? "" : " and")
-                + (others.isEmpty() ? "" : " it has " + String.join(",", others)) + "; give all members the same --group");
+                + (lacking.isEmpty() || extra.isEmpty() ? "" : " and")
+                + (extra.isEmpty() ? "" : " it has " + String.join(",", extra)) + "; give all members the same --group");
+    }
+
+    /** Sends a heartbeat now, and with each {@link #repeat}. */
+    synchronized void send(Heartbeat next) {
+        heartbeat = GroupCodec.encode(next);
+        repeat();
+    }
+
+    synchronized void repeat() {
+        listeners.removeIf(listener -> !listener.isOpen());
+        if (heartbeat != null) {
+            listeners.forEach(listener -> listener.announce(heartbeat));
+        }
+    }
+
+    /** Completes when the last heartbeat has been written to each member, or its connection has ended. */
+    synchronized CompletableFuture<Void> sent() {
+        return CompletableFuture.allOf(listeners.stream().map(SharedConnection::sent).toArray(CompletableFuture[]::new));
     }
 }

@@ -2,7 +2,6 @@ package dev.understudy.net.group;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * What a server is told about its group.
@@ -34,8 +33,8 @@ public record GroupSettings(String name, List<MemberAddress> members, Path secre
     }
 
     /** All members in the words of the option. */
-    String list() {
-        return members.stream().map(MemberAddress::toString).collect(Collectors.joining(","));
+    List<String> list() {
+        return members.stream().map(MemberAddress::toString).toList();
     }
 
     public List<MemberAddress> others() {

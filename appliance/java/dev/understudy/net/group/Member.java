@@ -7,9 +7,8 @@ package dev.understudy.net.group;
  * @param isSelf whether it is this server
  * @param presence whether it is there
  * @param sinceMs since when that is so, in milliseconds of the UNIX epoch
- * @param publication the last that it told; {@link Publication#NONE} before the first. It stays when the member goes, and loses its databases when the
- *        member is back as another process.
- * @param publishedMs when that arrived, in milliseconds of the UNIX epoch; 0 before the first
+ * @param publication the last that it told; {@link Publication#NONE} before the first. It stays when the member goes
+ * @param publishedMs when that last changed, in milliseconds of the UNIX epoch; 0 before the first
  */
 public record Member(MemberAddress address, boolean isSelf, Presence presence, long sinceMs, Publication publication, long publishedMs) {
     public String name() {

@@ -1,8 +1,6 @@
 package dev.understudy.net.group;
 
-import dev.understudy.net.socket.HostNames;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import dev.understudy.net.rpc.Address;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,9 +96,8 @@ public record MemberAddress(String name, String host, int port) {
         return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '.' || c == '-' || c == '_';
     }
 
-    /** Never waits for the name service. */
-    InetSocketAddress lastKnown() throws UnknownHostException {
-        return new InetSocketAddress(HostNames.lastKnown(host), port);
+    Address address() {
+        return new Address("tcp:" + place());
     }
 
     /** HOST:PORT. */

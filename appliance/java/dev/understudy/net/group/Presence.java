@@ -6,7 +6,7 @@ public enum Presence {
     UNSEEN("unseen"),
     /** It is heard. */
     PRESENT("present"),
-    /** It is not heard any more, and did not answer when it was asked: it may have died, or be cut off. */
+    /** It is not heard any more: it may have died, or be cut off. */
     SUSPECTED("suspected"),
     /** It said that it leaves. */
     LEFT("left");

@@ -27,11 +27,6 @@ public record Publication(List<String> remotes, String failover, List<DatabaseRe
         return failover.equals(DatabaseReport.Role.WITNESS.word());
     }
 
-    /** What still holds after a restart. The copies may be others then, and have other roles. */
-    Publication withoutDatabases() {
-        return new Publication(remotes, failover, List.of());
-    }
-
     /** The report about a database, or null. */
     public DatabaseReport report(String database) {
         for (DatabaseReport report : databases) {

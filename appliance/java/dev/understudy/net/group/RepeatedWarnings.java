@@ -1,7 +1,5 @@
 package dev.understudy.net.group;
 
-import dev.understudy.base.vlog.Level;
-import dev.understudy.base.vlog.RateLimit;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -13,11 +11,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RepeatedWarnings {
     private static final Logger LOG = LoggerFactory.getLogger("group");
-    /** Strangers may knock as often as they like. */
-    private static final int STRANGERS_PER_MINUTE = 4;
     private static final int PLACES_LIMIT = 256;
 
-    private final RateLimit strangers = new RateLimit(STRANGERS_PER_MINUTE, STRANGERS_PER_MINUTE);
     private final Map<String, String> said = new ConcurrentHashMap<>();
 
     /** Says something about a member or a place, unless it was the last that was said about it. */
@@ -33,12 +28,5 @@ final class RepeatedWarnings {
     /** All is well with a member or a place. */
     void settle(String place) {
         said.remove(place);
-    }
-
-    /** Says something about somebody who is no member. */
-    void aboutStranger(String text) {
-        if (strangers.allows(LOG, Level.WARN)) {
-            LOG.warn("{}", text);
-        }
     }
 }

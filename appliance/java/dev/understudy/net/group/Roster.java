@@ -1,82 +1,78 @@
 package dev.understudy.net.group;
 
-import dev.understudy.net.group.PublicationCodec.Told;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What is known of each member, and who is told. A member is present because it was heard, answered or is in a view, and suspected because it did not answer;
- * that a view lacks it is a reason to ask it, and no more. Changed by one thread; {@link #members}, {@link #presentRun} and
- * {@link #active} may be read by any.
- */
+/** What is known of each member, and the listeners to changes of it. One thread changes it, and any may read it. */
 final class Roster {
     private static final Logger LOG = LoggerFactory.getLogger("group");
 
     private final GroupSettings settings;
     private final LongSupplier wallMs;
-    private final Map<String, Entry> entries = new LinkedHashMap<>();
-    private final Set<Incarnation> foreigners = new HashSet<>();
+    private final Map<String, Entry> entries = new ConcurrentHashMap<>();
     private final List<GroupListener> listeners = new ArrayList<>();
-    private Set<Incarnation> view = Set.of();
-    private volatile Map<String, Member> members = Map.of();
-    private volatile Map<String, Incarnation> presentRuns = Map.of();
     private volatile Map<String, ActiveServer> actives = Map.of();
 
-    /** A member and which run of it that is about. */
-    private static final class Entry {
-        private Member member;
-        private Incarnation run = Incarnation.NONE;
-        /** The run before it, which views and messages may tell of for a while yet. */
-        private Incarnation ended = Incarnation.NONE;
-        /** The cause of the latest suspicion. */
-        private Suspicion.Cause cause;
-
-        Entry(Member member) {
-            this.member = member;
+    /**
+     * @param run the member's latest
+     * @param missed the members that it could not reach at its last heartbeat
+     * @param cause why this server cannot reach it; null if it can, or if it is still trying for the first time
+     */
+    private record Entry(Member member, long run, Set<String> missed, Suspicion.Cause cause) {
+        boolean isPresent() {
+            return member.presence() == Presence.PRESENT;
         }
 
-        boolean isNews(Incarnation other) {
-            return !other.equals(run) && !other.equals(ended);
+        boolean isMissed() {
+            return cause != null || member.presence() == Presence.LEFT;
         }
     }
 
-    /** @param wallMs tells the time in milliseconds of the UNIX epoch */
-    Roster(GroupSettings settings, Incarnation self, LongSupplier wallMs) {
+    /** @param wallMs the time in milliseconds of the UNIX epoch */
+    Roster(GroupSettings settings, long ownRun, LongSupplier wallMs) {
         this.settings = settings;
         this.wallMs = wallMs;
         for (MemberAddress address : settings.members()) {
             boolean isSelf = address.name().equals(settings.name());
-            Entry entry = new Entry(new Member(address, isSelf, isSelf ? Presence.PRESENT : Presence.UNSEEN, wallMs.getAsLong(),
-                    Publication.NONE, 0));
-            entry.run = isSelf ? self : Incarnation.NONE;
-            entries.put(address.name(), entry);
+            Member member = new Member(address, isSelf, isSelf ? Presence.PRESENT : Presence.UNSEEN, wallMs.getAsLong(), Publication.NONE, 0);
+            entries.put(address.name(), new Entry(member, isSelf ? ownRun : 0, Set.of(), null));
         }
-        show();
     }
 
     /** All members, in the order of the list. */
     List<Member> members() {
-        Map<String, Member> now = members;
-        return settings.members().stream().map(address -> now.get(address.name())).toList();
+        return settings.members().stream().map(address -> member(address.name())).toList();
     }
 
+    /** Null if the group has no such member. */
     Member member(String name) {
-        return members.get(name);
+        Entry entry = entries.get(name);
+        return entry == null ? null : entry.member;
     }
 
-    /** The run of a member that is present, or {@link Incarnation#NONE}. */
-    Incarnation presentRun(String name) {
-        return presentRuns.getOrDefault(name, Incarnation.NONE);
+    boolean isPresentAsAnotherRun(String name, long run) {
+        Entry entry = entries.get(name);
+        return entry.isPresent() && entry.run != run;
+    }
+
+    /** The members that this server cannot reach. */
+    Set<String> missed() {
+        return entries.values().stream().filter(Entry::isMissed).map(entry -> entry.member.name()).collect(Collectors.toSet());
+    }
+
+    /** The present members, this one included, that cannot reach one member. */
+    Set<String> missing(String name) {
+        return entries.values().stream().filter(entry -> entry.isPresent() && (entry.member.isSelf() ? missed() : entry.missed).contains(name))
+                .map(entry -> entry.member.name()).collect(Collectors.toSet());
     }
 
     ActiveServer active(String database) {
@@ -90,168 +86,58 @@ final class Roster {
         actives.forEach((database, active) -> tell(listener, to -> to.activeChanged(database, active)));
     }
 
-    /** The runs that are in JGroups' view. */
-    void viewed(Set<Incarnation> runs) {
-        view = runs;
-        for (Incarnation run : runs) {
-            Entry entry = entryOf(run);
-            if (entry == null) {
-                if (foreigners.size() < MemberAddress.MEMBERS_LIMIT && foreigners.add(run)) {
-                    LOG.warn("ignoring a server that another member has admitted, but that is not in this server's --group; give all members the same --group");
-                }
-            } else if (entry.isNews(run)) {
-                begin(entry, run);
-            }
+    void heard(String name, Heartbeat heartbeat) {
+        if (isPresentAsAnotherRun(name, heartbeat.run())) {
+            suspected(new Suspicion(name, Suspicion.Cause.RESTARTED));
         }
-    }
-
-    /** This run answered at a member's address. It is there, although it may be seconds until a view has it. */
-    void answered(Incarnation run) {
-        Entry entry = entryOf(run);
-        if (entry != null && !entry.member.isSelf() && !run.equals(entry.run)) {
-            begin(entry, run);
+        Entry old = entries.get(name);
+        Presence presence = heartbeat.isLeaving() ? Presence.LEFT : Presence.PRESENT;
+        if (presence == Presence.LEFT && old.member.presence() != presence) {
+            LOG.info("member {} has left", name);
+        } else if (presence == Presence.PRESENT && old.run != heartbeat.run()) {
+            LOG.info("member {} has joined the group ({})", name, old.member.address().place());
+        } else if (presence == Presence.PRESENT && !old.isPresent()) {
+            LOG.info("member {} is responding again", name);
         }
-        heard(run);
-    }
-
-    /** A run of a member is there that was not known before. */
-    private void begin(Entry entry, Incarnation run) {
-        if (entry.member.presence() == Presence.PRESENT) {
-            suspected(entry.run, new Suspicion(entry.member.name(), Suspicion.Cause.RESTARTED, 0));
-        }
-        entry.ended = entry.run;
-        entry.run = run;
-        Member old = entry.member;
-        entry.member = new Member(old.address(), old.isSelf(), old.presence(), old.sinceMs(), old.publication().withoutDatabases(), old.publishedMs());
-        change(entry, Presence.PRESENT);
-        LOG.info("member {} has joined the group ({})", entry.member.name(), entry.member.address().place());
-    }
-
-    /** A run of a member sent a message. */
-    void told(Incarnation run, Told told) {
-        Entry entry = entryOf(run);
-        if (entry == null || entry.member.isSelf()) {
-            return;
-        }
-        switch (told.kind()) {
-            case GOODBYE -> left(run);
-            case PUBLICATION -> {
-                if (entry.isNews(run)) {
-                    begin(entry, run);
-                }
-                if (run.equals(entry.run)) {
-                    heard(run);
-                    publish(entry, told.publication());
-                }
-            }
-        }
-    }
-
-    /** A run of a member has announced that it is leaving. */
-    void left(Incarnation run) {
-        Entry entry = entryOf(run);
-        if (entry != null && !entry.member.isSelf() && run.equals(entry.run) && entry.member.presence() != Presence.LEFT) {
-            LOG.info("member {} has left", entry.member.name());
-            change(entry, Presence.LEFT);
-            findActives();
-        }
+        replace(new Entry(publishing(with(old.member, presence), heartbeat.publication()), heartbeat.run(), heartbeat.missed(), null));
     }
 
     /** What this server publishes itself. */
     void published(Publication own) {
-        publish(entries.get(settings.name()), own);
+        Entry old = entries.get(settings.name());
+        replace(new Entry(publishing(old.member, own), old.run, old.missed, null));
     }
 
-    private void publish(Entry entry, Publication publication) {
-        Member old = entry.member;
-        entry.member = new Member(old.address(), old.isSelf(), old.presence(), old.sinceMs(), publication, wallMs.getAsLong());
-        show();
-        if (!publication.equals(old.publication())) {
+    /** A process that ends can seem silent at first, so a later refusal corrects the cause. A member that was never heard is missed, but not reported. */
+    void suspected(Suspicion suspicion) {
+        Entry old = entries.get(suspicion.member());
+        boolean isCorrection = old.cause == Suspicion.Cause.SILENT && suspicion.cause() == Suspicion.Cause.CLOSED;
+        if (old.isMissed() && !isCorrection) {
+            return;
+        } else if (old.member.presence() == Presence.UNSEEN) {
+            replace(new Entry(old.member, old.run, old.missed, suspicion.cause()));
+            return;
+        }
+        LOG.warn("member {} {}; see \"understudy status\"", suspicion.member(), suspicion.cause().text());
+        // First, so that a listener knows the cause when it learns of the change.
+        tellAll(listener -> listener.suspected(suspicion));
+        replace(new Entry(with(old.member, Presence.SUSPECTED), old.run, old.missed, suspicion.cause()));
+    }
+
+    private Member with(Member old, Presence presence) {
+        return presence == old.presence() ? old : new Member(old.address(), old.isSelf(), presence, wallMs.getAsLong(), old.publication(), old.publishedMs());
+    }
+
+    private Member publishing(Member old, Publication publication) {
+        return old.publishedMs() > 0 && publication.equals(old.publication()) ? old
+                : new Member(old.address(), old.isSelf(), old.presence(), old.sinceMs(), publication, wallMs.getAsLong());
+    }
+
+    private void replace(Entry entry) {
+        if (!entry.equals(entries.put(entry.member.name(), entry))) {
             tellAll(listener -> listener.changed(entry.member));
             findActives();
         }
-    }
-
-    /** A run of a member gave a sign of life. */
-    void heard(Incarnation run) {
-        Entry entry = entryOf(run);
-        if (entry != null && run.equals(entry.run) && entry.member.presence() == Presence.SUSPECTED) {
-            LOG.info("member {} is responding again", entry.member.name());
-            change(entry, Presence.PRESENT);
-            findActives();
-        }
-    }
-
-    /** A run of a member did not answer. A process that ends during a probe seems silent at first, so a later refusal corrects the cause. */
-    void suspected(Incarnation run, Suspicion suspicion) {
-        Entry entry = entryOf(run);
-        if (entry == null || !run.equals(entry.run)) {
-            return;
-        }
-        boolean isNew = entry.member.presence() == Presence.PRESENT;
-        boolean wasSilent = entry.member.presence() == Presence.SUSPECTED && entry.cause == Suspicion.Cause.SILENT;
-        if (!isNew && !(wasSilent && suspicion.cause() == Suspicion.Cause.CLOSED)) {
-            return;
-        }
-        LOG.warn("member {} {}{}; see \"understudy status\"", entry.member.name(), suspicion.cause().text(),
-                suspicion.cause() == Suspicion.Cause.RESTARTED ? "" : " (noticed " + suspicion.afterMs() + " ms ago)");
-        entry.cause = suspicion.cause();
-        if (isNew) {
-            change(entry, Presence.SUSPECTED);
-            findActives();
-        }
-        tellAll(listener -> listener.suspected(suspicion));
-    }
-
-    /** Runs that nobody but us will notice: those present that no view has, when they fall silent, and those that are away, when they come back. */
-    Set<Incarnation> unwatched() {
-        Set<Incarnation> unwatched = new HashSet<>();
-        for (Entry entry : entries.values()) {
-            boolean isUnwatched = switch (entry.member.presence()) {
-                case PRESENT -> !entry.member.isSelf() && !view.contains(entry.run);
-                case SUSPECTED, LEFT -> true;
-                case UNSEEN -> false;
-            };
-            if (isUnwatched) {
-                unwatched.add(entry.run);
-            }
-        }
-        return unwatched;
-    }
-
-    /** The runs of other members that are present. */
-    Set<Incarnation> present() {
-        Set<Incarnation> present = new HashSet<>();
-        for (Entry entry : entries.values()) {
-            if (entry.member.presence() == Presence.PRESENT && !entry.member.isSelf()) {
-                present.add(entry.run);
-            }
-        }
-        return present;
-    }
-
-    private Entry entryOf(Incarnation run) {
-        for (Entry entry : entries.values()) {
-            if (run.isOf(entry.member.name())) {
-                return entry;
-            }
-        }
-        return null;
-    }
-
-    private void change(Entry entry, Presence presence) {
-        Member old = entry.member;
-        entry.member = new Member(old.address(), old.isSelf(), presence, wallMs.getAsLong(), old.publication(), old.publishedMs());
-        show();
-        tellAll(listener -> listener.changed(entry.member));
-    }
-
-    private void show() {
-        Map<String, Member> shown = new HashMap<>();
-        entries.forEach((name, entry) -> shown.put(name, entry.member));
-        presentRuns = entries.values().stream().filter(entry -> entry.member.presence() == Presence.PRESENT)
-                .collect(Collectors.toUnmodifiableMap(entry -> entry.member.name(), entry -> entry.run));
-        members = Map.copyOf(shown);
     }
 
     /** The latest epoch of each database counts, whichever member reports it: a server that was deposed unawares still calls itself active. */

@@ -1,14 +1,11 @@
 package dev.understudy.net.group;
 
 /**
- * A member is not heard any more, and did not answer when it was asked again. It proves nothing: it may live behind a cut link.
+ * A member cannot be reached any more. This proves nothing: it may be running behind a cut link.
  *
  * @param member its name
- * @param cause what was noticed first
- * @param afterMs how long it took from there until the suspicion was confirmed
  */
-public record Suspicion(String member, Cause cause, long afterMs) {
-    /** What was noticed first. */
+public record Suspicion(String member, Cause cause) {
     public enum Cause {
         /** Its connection was closed, and it accepts no other: its process has ended, or its host refuses. */
         CLOSED("closed its connection and refuses new ones, so its process has probably ended"),

@@ -1,22 +1,15 @@
 /**
- * The servers that belong together: who of them is there, who is suspected to be gone, and what each tells of itself.
+ * The members of a group: which of them are present, and what each reports about itself.
  *
- * <p>{@link dev.understudy.net.group.Group} is this server's membership. It promises that others are heard of ({@link
- * dev.understudy.net.group.Member}), that a member whose process dies is suspected within some hundredths of a second and one that falls silent within
- * about two seconds ({@link dev.understudy.net.group.Suspicion}), and that whoever follows "the active server" learns who that is ({@link
- * dev.understudy.net.group.ActiveServer}). It does not promise that a suspicion is true, nor that two members see the same: both sides of a cut
- * link see the other gone. So nothing here decides a role; who decides one asks for more proof (docs/failover.md).
+ * <p>The list of members is fixed by {@code --group}, so there is no discovery and no agreement on a view. Each member keeps one connection to each other
+ * member ({@link dev.understudy.net.rpc.SharedNetwork}), authenticated by a key that is derived from the group's secret. The other member sends its
+ * {@link dev.understudy.net.group.Heartbeat heartbeats} on it, and the voters' calls share it. A member thus believes only the process that answers at the
+ * configured address.
  *
- * <p>JGroups does the membership: joining, views, heartbeats, merging. It is kept behind two walls. Towards the rest of the program: no type of JGroups
- * leaves this package. Towards the network: JGroups gets no byte that was not sent by a member. Every connection, whatever it is for, begins with TLS
- * and then with a proof, bound to that TLS session, that the other side knows the group's secret ({@link dev.understudy.net.group.Handshake});
- * only then is it handed on. So nobody else reaches JGroups' parsers, its object streams or its memory. What members send each other through JGroups
- * are byte arrays of a format of ours ({@link dev.understudy.net.group.PublicationCodec}); objects are never deserialized.
+ * <p>A member is suspected if its address refuses the connection, or if JGroups finds it silent ({@link dev.understudy.net.group.FailureDetector}).
+ * A suspicion causes no request: each heartbeat already names the members that its sender misses. A suspicion can be wrong, and both sides of a cut link
+ * suspect each other, so nothing here decides a role (docs/failover.md).
  *
- * <p>The same connections serve for asking a member directly whether it lives ({@link dev.understudy.net.group.LivenessProbe}), beside JGroups and its views.
- * That confirms a suspicion before anybody is told, and answers another member that asks. If JGroups delivers nothing from a member, its publication is
- * requested in the same way ({@link dev.understudy.net.group.PublicationPoll}).
- *
- * <p>The package knows connections' TLS from {@code wire}; it knows neither OVSDB's messages, nor logs and registers, nor who should be active.
+ * <p>No type of JGroups leaves this package, and JGroups parses no bytes from the network. The package knows neither OVSDB's messages, nor logs and registers.
  */
 package dev.understudy.net.group;

@@ -17,7 +17,11 @@ public enum Call {
     /** Its leader, its members and the extent of its log. Between voters only. */
     INFO('I', 3_000),
     /** To change the members. Between voters only. */
-    CONFIGURATION('F', 5_000);
+    CONFIGURATION('F', 5_000),
+    /** To send its heartbeats on this connection. Within a group only. */
+    HEARTBEATS('H', Link.HANDSHAKE_LIMIT_MS),
+    /** Its settings and its fault. Within a group only. */
+    PROFILE('P', Link.HANDSHAKE_LIMIT_MS);
 
     /** Transactions that members pass on are as large as clients make them. */
     static final int LIMIT_BYTES = 512 << 20;
@@ -38,6 +42,11 @@ public enum Call {
             }
         }
         return null;
+    }
+
+    /** Whether the member of a group answers it, and not the member of a log. */
+    public boolean isOfGroup() {
+        return this == HEARTBEATS || this == PROFILE;
     }
 
     int code() {

@@ -3,13 +3,13 @@ package dev.understudy.net.rpc;
 import dev.understudy.net.tls.TlsErrors;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.ProtocolException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Deque;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import javax.net.ssl.SSLHandshakeException;
@@ -22,12 +22,19 @@ public final class Caller implements Network.Peer {
     private static final Set<Address> REFUSING = ConcurrentHashMap.newKeySet();
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
+    /** A process that is ending closes its sockets one after the other, all within this time. */
+    private static final int ENDING_MS = 30;
+
     private final Address address;
     private final Path runDirectory;
     private final Credentials credentials;
     private final Deque<Link> idle = new ConcurrentLinkedDeque<>();
     private final Set<Link> busy = ConcurrentHashMap.newKeySet();
+    private final Backoff backoff = new Backoff(System::nanoTime);
     private volatile boolean isClosed;
+
+    /** The present or last attempt to add an idle connection. Guarded by this object. */
+    private CompletableFuture<Void> dialling = CompletableFuture.completedFuture(null);
 
     /** @param credentials null for no TLS */
     public Caller(Address address, Path runDirectory, Credentials credentials) {
@@ -86,10 +93,17 @@ public final class Caller implements Network.Peer {
         } catch (IOException e) {
             throw giveUp(link, e);
         }
+        release(link);
+        return answer;
+    }
+
+    private void release(Link link) {
         link.limitSilence(Link.IDLE_LIMIT_MS);
         busy.remove(link);
         idle.addLast(link);
-        return answer;
+        if (isClosed) {
+            closeIdle();
+        }
     }
 
     private void use(Link link) throws IOException {
@@ -105,20 +119,41 @@ public final class Caller implements Network.Peer {
         return link.hasTimedOut() ? new SocketTimeoutException(address.text() + " does not answer") : cause;
     }
 
+    /** The handshake continues if the wait for it ends, and a later call uses its connection. */
     private Link connect() throws IOException {
+        while (true) {
+            Answers.await(dial(), Link.CONNECT_LIMIT_MS, address.text() + " does not answer");
+            Link link = idle.pollLast();
+            if (link != null) {
+                return link;
+            }
+        }
+    }
+
+    private synchronized CompletableFuture<Void> dial() {
+        if (dialling.isDone() && (!dialling.isCompletedExceptionally() || backoff.remainingNs() == 0)) {
+            CompletableFuture<Void> attempt = new CompletableFuture<>();
+            dialling = attempt;
+            backoff.began();
+            Link.THREADS.execute(() -> {
+                try {
+                    addIdle();
+                    attempt.complete(null);
+                } catch (IOException | RuntimeException e) {
+                    attempt.completeExceptionally(e);
+                }
+            });
+        }
+        return dialling;
+    }
+
+    private void addIdle() throws IOException {
         Link link = Link.toward(address);
         try {
             use(link);
-            link.connect(address, runDirectory);
-            link.greet(credentials);
-            if (link.firstByte() != Link.GREETING) {
-                throw new ProtocolException("the other side closed the connection or does not speak the members' protocol; check that it is "
-                        + "Understudy 1.0.0 or later, and that this is its member address");
-            }
-            link.begin(credentials, true);
-            REFUSING.remove(address);
-            return link;
+            link.dial(address, runDirectory, credentials);
         } catch (SSLHandshakeException e) {
+            backoff.failed();
             if (REFUSING.add(address)) {
                 LOG.warn("{} and this server do not accept each other as members: {}; {}", address.text(), TlsErrors.text(e),
                         credentials == null || credentials.isSecret() ? "give all members the same secret file, from which they derive their certificates"
@@ -128,18 +163,24 @@ public final class Caller implements Network.Peer {
         } catch (IOException e) {
             throw giveUp(link, e);
         }
+        backoff.reset();
+        REFUSING.remove(address);
+        release(link);
     }
 
     /** Opens a connection and completes its handshake, without making a call. */
     public void handshake() throws IOException {
-        connect();
+        Answers.await(dial(), Link.HANDSHAKE_LIMIT_MS, address.text() + " does not answer");
     }
 
-    /** Whether the member's host says that nobody listens at the address. Of a host that is silent nothing is known. */
+    /** Whether the member's host says that nobody listens at the address. Of a host that is silent nothing is known. A member that runs is dialled once. */
     @Override
     public boolean isRefused() {
-        try (Link link = Link.toward(address)) {
-            link.connect(address, runDirectory);
+        try (Link first = Link.toward(address); Link second = Link.toward(address)) {
+            first.connect(address, runDirectory);
+            if (first.endsWithin(ENDING_MS)) {
+                second.connect(address, runDirectory);
+            }
             return false;
         } catch (IOException e) {
             return e instanceof ConnectException || address.isUnix() && e instanceof SocketException;

@@ -3,8 +3,6 @@ package dev.understudy.net.rpc;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsEngines;
 import java.io.IOException;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.TrustManager;
 
 /**
  * What a member shows the others over TLS, and whom it accepts.
@@ -19,11 +17,6 @@ public record Credentials(Engines engines, boolean isSecret) {
 
     public static Credentials ofCertificates(Tls tls) {
         return new Credentials(tls::memberEngines, false);
-    }
-
-    static Credentials ofSecret(KeyManager key, TrustManager trust) {
-        TlsEngines engines = TlsEngines.ofJdk(key, trust);
-        return new Credentials(() -> engines, true);
     }
 
     /** Returns null if connections to an address use no TLS. The listening member's address decides, never the network's answer. */

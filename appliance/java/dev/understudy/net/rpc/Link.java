@@ -7,20 +7,25 @@ import dev.understudy.net.tls.TlsEngines;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,9 +43,21 @@ final class Link implements Closeable {
     static final int ANSWER = '+';
     /** The body is the reason. */
     static final int REFUSAL = '-';
-    static final int GREETING_LIMIT_MS = 3_000;
+    /** The same for a call that cannot be taken now. Only on a {@link SharedConnection}. */
+    static final int UNAVAILABLE = '?';
+
+    /** How long a host may take to accept a connection. Its kernel does that, however busy the process is. */
+    static final int CONNECT_LIMIT_MS = 3_000;
+
+    /** The first handshake of a process with a twentieth of a core takes many seconds, and another attempt would be no faster. */
+    static final int HANDSHAKE_LIMIT_MS = 30_000;
+
+    /** For all work on connections. They are never interrupted, which would close a socket. */
+    static final ExecutorService THREADS = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("member-link").factory());
     /** A connection on which nothing is called is kept for so long. */
     static final int IDLE_LIMIT_MS = 60_000;
+
+    static final int NO_LIMIT = Integer.MAX_VALUE;
 
     /** Later versions are to speak as the lower of the two. */
     private static final byte VERSION = 1;
@@ -60,7 +77,7 @@ final class Link implements Closeable {
 
     private final SocketChannel channel;
     private final AtomicInteger silentMs = new AtomicInteger();
-    private volatile int limitMs = GREETING_LIMIT_MS;
+    private volatile int limitMs = HANDSHAKE_LIMIT_MS;
     private DataInputStream in;
     private OutputStream out;
     private volatile TlsChannel tls;
@@ -79,13 +96,46 @@ final class Link implements Closeable {
         return new Link(address.isUnix() ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open());
     }
 
+    /**
+     * Connects, and completes the handshake.
+     *
+     * @param credentials null for no TLS
+     */
+    void dial(Address address, Path runDirectory, Credentials credentials) throws IOException {
+        try {
+            connect(address, runDirectory);
+            greet(credentials);
+            int first = firstByte();
+            if (first != GREETING) {
+                throw first < 0 ? new EOFException("the other side closed the connection; if this repeats, check that this is the address of a member")
+                        : new ProtocolException("the other side does not speak the members' protocol; check that this is the address of a member, "
+                                + "and that it runs the same release");
+            }
+            begin(credentials, true);
+            limitSilence(HANDSHAKE_LIMIT_MS);
+        } catch (IOException e) {
+            close();
+            throw hasTimedOut() ? new SocketTimeoutException(address.text() + " does not answer") : e;
+        }
+    }
+
     void connect(Address address, Path runDirectory) throws IOException {
+        limitSilence(CONNECT_LIMIT_MS);
         if (address.isUnix()) {
             try (UnixAddress file = UnixAddress.of(address.file(runDirectory))) {
                 channel.connect(UnixDomainSocketAddress.of(file.address().path()));
             }
         } else {
             channel.connect(address.socket());
+        }
+        limitSilence(HANDSHAKE_LIMIT_MS);
+    }
+
+    /** Whether the other side ends a new connection within a time, before anything was sent. */
+    boolean endsWithin(int ms) throws IOException {
+        try (Selector selector = Selector.open()) {
+            channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+            return selector.select(ms) > 0;
         }
     }
 
@@ -131,7 +181,7 @@ final class Link implements Closeable {
 
     /** Counts, and reads no clock: the time for which this process stood still is not the other side's. */
     private void watch() {
-        if (silentMs.addAndGet(WATCH_PERIOD_MS) > limitMs) {
+        if (limitMs != NO_LIMIT && silentMs.addAndGet(WATCH_PERIOD_MS) > limitMs) {
             close();
         }
     }
@@ -161,6 +211,7 @@ final class Link implements Closeable {
             in.readFully(body, done, Math.min(PART_BYTES, length - done));
             silentMs.set(0);
         }
+        silentMs.set(0);
         return new Frame(kind, body);
     }
 

@@ -9,19 +9,12 @@ import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,14 +34,19 @@ public final class Port implements Network.Listener {
     private final Address address;
     private final Path runDirectory;
     private final Credentials credentials;
-    private final Responder responder;
-    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-port").factory());
+    private final Service service;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final Queue<Link> greeting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean hasReportedStranger = new AtomicBoolean();
     private volatile boolean isClosed;
     private volatile Thread acceptor;
+    private volatile IOException obstacle;
     private ServerSocketChannel listener;
+
+    /** Serves a connection whose handshake is complete, until it ends. */
+    interface Service {
+        void serve(Link link) throws IOException;
+    }
 
     private interface Attempt {
         void run() throws IOException;
@@ -56,10 +54,14 @@ public final class Port implements Network.Listener {
 
     /** @param credentials null for no TLS */
     public Port(Address address, Path runDirectory, Credentials credentials, Responder responder) {
+        this(address, runDirectory, credentials, (Link link) -> answerInTurn(link, responder));
+    }
+
+    Port(Address address, Path runDirectory, Credentials credentials, Service service) {
         this.address = address;
         this.runDirectory = runDirectory;
         this.credentials = credentials;
-        this.responder = responder;
+        this.service = service;
     }
 
     /** Whether a member could listen at an address now. */
@@ -141,6 +143,11 @@ public final class Port implements Network.Listener {
         });
     }
 
+    /** Why the port does not listen yet; or null. */
+    IOException obstacle() {
+        return obstacle;
+    }
+
     private void bind() throws IOException {
         listener = address.isUnix() ? ServerSocketChannel.open(StandardProtocolFamily.UNIX) : ServerSocketChannel.open();
         try {
@@ -151,7 +158,9 @@ public final class Port implements Network.Listener {
                 // Without credentials, listening on every address would let strangers act as members.
                 listener.bind(credentials != null && HostNames.isPlaceholder(address.host(), own.getAddress()) ? new InetSocketAddress(own.getPort()) : own);
             }
+            obstacle = null;
         } catch (IOException e) {
+            obstacle = e;
             listener.close();
             throw e;
         }
@@ -178,7 +187,7 @@ public final class Port implements Network.Listener {
         }
         greeting.add(link);
         links.add(link);
-        threads.execute(() -> greet(link));
+        Link.THREADS.execute(() -> greet(link));
     }
 
     private void greet(Link link) {
@@ -188,10 +197,11 @@ public final class Port implements Network.Listener {
                 link.greet(credentials);
                 link.begin(credentials, false);
                 greeting.remove(link);
-                serve(link);
+                link.limitSilence(Link.IDLE_LIMIT_MS);
+                service.serve(link);
             } else if (first >= 0 && !hasReportedStranger.getAndSet(true)) {
-                LOG.warn("{}: closed a connection that does not speak the members' protocol, and will not log further ones; if a member runs a 0.1.0 build, "
-                        + "upgrade it; otherwise check that no client uses this port", address.text());
+                LOG.warn("{}: closed a connection that does not speak the members' protocol, and will not log further ones; if a member runs an "
+                        + "earlier release, upgrade it; otherwise check that no client uses this port", address.text());
             }
         } catch (IOException e) {
             LOG.debug("{}: a connection has ended: {}", address.text(), e.toString());
@@ -202,38 +212,26 @@ public final class Port implements Network.Listener {
         }
     }
 
-    private void serve(Link link) throws IOException {
-        link.limitSilence(Link.IDLE_LIMIT_MS);
+    private static void answerInTurn(Link link, Responder responder) throws IOException {
+        boolean isOfLeader = false;
         try (link) {
-            while (!isClosed) {
+            while (true) {
                 Link.Frame request = link.read();
                 Call call = Call.of(request.kind());
-                responder.around(call, () -> send(link, answer(call, request.body()).handle(Port::frame)));
+                isOfLeader |= call == Call.APPEND;
+                responder.around(call, () -> send(link, Answers.await(responder, call, request.body())));
             }
         } finally {
-            responder.disconnected();
+            if (isOfLeader) {
+                responder.leaderDisconnected();
+            }
         }
     }
 
-    /** Whatever goes wrong is part of the answer. */
-    private CompletableFuture<byte[]> answer(Call call, byte[] request) {
+    private static void send(Link link, Link.Frame answer) {
         try {
-            return call == null ? CompletableFuture.failedFuture(new IOException("unknown call")) : responder.answer(call, request);
-        } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static Link.Frame frame(byte[] answer, Throwable failure) {
-        return failure == null ? new Link.Frame(Link.ANSWER, answer)
-                : new Link.Frame(Link.REFUSAL, String.valueOf(failure.getMessage()).getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static void send(Link link, CompletableFuture<Link.Frame> answer) {
-        try {
-            Link.Frame frame = answer.get(Link.IDLE_LIMIT_MS, TimeUnit.MILLISECONDS);
-            link.write(frame.kind(), frame.body());
-        } catch (IOException | InterruptedException | ExecutionException | TimeoutException gone) {
+            link.write(answer.kind(), answer.body());
+        } catch (IOException gone) {
             link.close();
         }
     }

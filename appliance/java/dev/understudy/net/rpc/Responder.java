@@ -13,6 +13,6 @@ public interface Responder {
         answering.run();
     }
 
-    /** A member's connection has ended, perhaps with its process. */
-    void disconnected();
+    /** A connection on which a leader has appended has ended, perhaps with its process. */
+    default void leaderDisconnected() {}
 }

@@ -2,6 +2,7 @@ package dev.understudy.net.rpc;
 
 import dev.understudy.net.tls.ChainTrust;
 import dev.understudy.net.tls.SelfSigned;
+import dev.understudy.net.tls.TlsEngines;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -42,6 +43,8 @@ public final class SecretKeys {
     /** By the secret in hexadecimal, which is also the key's alias. */
     private final Map<String, Identity> identities = new ConcurrentHashMap<>();
 
+    private TlsEngines engines;
+
     private record Identity(PrivateKey key, X509Certificate certificate) {}
 
     private SecretKeys(Supplier<List<byte[]>> secrets, String purpose) {
@@ -54,9 +57,15 @@ public final class SecretKeys {
      * @param purpose who they are; one secret gives another key for each
      */
     public static Credentials of(Supplier<List<byte[]>> secrets, String purpose) {
-        SecretKeys keys = new SecretKeys(secrets, purpose);
-        keys.identity(keys.alias());
-        return Credentials.ofSecret(keys.new Keys(), new ChainTrust((chain, _) -> keys.check(chain)));
+        return new Credentials(new SecretKeys(secrets, purpose)::engines, true);
+    }
+
+    /** Made by the first handshake, so that a server's start does not wait for the TLS classes. */
+    private synchronized TlsEngines engines() {
+        if (engines == null) {
+            engines = TlsEngines.ofJdk(new Keys(), new ChainTrust((chain, _) -> check(chain)));
+        }
+        return engines;
     }
 
     private String alias() {

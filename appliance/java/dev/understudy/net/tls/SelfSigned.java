@@ -17,19 +17,17 @@ public final class SelfSigned {
     private static final int SEQUENCE = 0x30;
     private static final byte[] SERIAL = {2, 1, 1};
     private static final byte[] ED25519 = {6, 3, 0x2b, 0x65, 0x70};
-    private static final byte[] ECDSA_WITH_SHA256 = {6, 8, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 4, 3, 2};
 
     private SelfSigned() {}
 
-    /** @param pair for Ed25519 or ECDSA */
+    /** @param pair for Ed25519 */
     public static X509Certificate certificate(KeyPair pair) throws GeneralSecurityException {
-        boolean isEcdsa = pair.getPublic().getAlgorithm().equals("EC");
-        byte[] algorithm = PemFile.der(SEQUENCE, isEcdsa ? ECDSA_WITH_SHA256 : ED25519);
+        byte[] algorithm = PemFile.der(SEQUENCE, ED25519);
         byte[] name = new X500Principal("CN=understudy").getEncoded();
         byte[] validity = PemFile.der(SEQUENCE, PemFile.der(UTC_TIME, "700101000000Z".getBytes(StandardCharsets.US_ASCII)),
                 PemFile.der(GENERALIZED_TIME, "99991231235959Z".getBytes(StandardCharsets.US_ASCII)));
         byte[] content = PemFile.der(SEQUENCE, SERIAL, algorithm, name, validity, name, pair.getPublic().getEncoded());
-        Signature signer = Signature.getInstance(isEcdsa ? "SHA256withECDSA" : "Ed25519");
+        Signature signer = Signature.getInstance("Ed25519");
         signer.initSign(pair.getPrivate());
         signer.update(content);
         byte[] signed = PemFile.der(SEQUENCE, content, algorithm, PemFile.der(BIT_STRING, new byte[1], signer.sign()));

@@ -7,13 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Date;
@@ -190,28 +187,6 @@ public final class TlsContext {
             memberEngines = servers == null ? engines : new TlsEngines(identity, new ChainTrust(memberCheck), engineSettings, nativeObstacle == null);
         }
         return memberEngines;
-    }
-
-    /** Encrypts with a new key, and accepts any peer. For a caller that authenticates the peer by other means, bound to the TLS session. */
-    public static TlsEngines unnamed() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec("secp256r1"));
-            KeyPair pair = generator.generateKeyPair();
-            return trustingAnyone(new TlsIdentity(pair.getPrivate(), new X509Certificate[] {SelfSigned.certificate(pair)}), TlsProtocols.parse(null),
-                    TlsEngines.jdkSuites());
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("this JVM does not support TLS: " + impossible.getMessage(), impossible);
-        }
-    }
-
-    /** As {@link #unnamed}, with this key and certificate. */
-    public TlsEngines trustingAnyone() {
-        return trustingAnyone(identity, engineSettings.protocols(), engineSettings.suites());
-    }
-
-    private static TlsEngines trustingAnyone(TlsIdentity identity, String[] protocols, List<String> suites) {
-        return new TlsEngines(identity, new ChainTrust(ANYONE), new TlsEngines.Settings(protocols, suites, false, _ -> null, (_, _) -> true), false);
     }
 
     /** Why the JDK makes all engines; or null. */

@@ -2,8 +2,6 @@ package dev.understudy.net.tls;
 
 import io.netty.util.ReferenceCounted;
 import java.io.Closeable;
-import java.io.IOException;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
@@ -24,7 +22,6 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.SSLSocket;
 import javax.net.ssl.StandardConstants;
 import javax.net.ssl.TrustManager;
 
@@ -118,22 +115,6 @@ public final class TlsEngines {
 
     private SSLParameters jdkParameters() {
         return new SSLParameters(settings.suites.toArray(String[]::new), settings.protocols);
-    }
-
-    /**
-     * Completes a handshake by the JDK, whose sessions can export keying material. Closing the result closes the socket.
-     *
-     * @param host the server's name or address; null if the peer is the client
-     */
-    public SSLSocket handshake(Socket socket, String host) throws IOException {
-        SSLSocket secured = (SSLSocket) jdk.getSocketFactory().createSocket(socket, host, socket.getPort(), true);
-        secured.setUseClientMode(host != null);
-        SSLParameters parameters = jdkParameters();
-        parameters.setNeedClientAuth(settings.asksClients);
-        secured.setSSLParameters(parameters);
-        secured.startHandshake();
-        admit(secured.getSession(), socket);
-        return secured;
     }
 
     private X509Certificate admit(SSLSession session, Closeable connection) throws SSLException {

@@ -52,6 +52,12 @@ public final class TlsErrors {
         return certificate ? openssl(VERIFY_FAILED, "certificate verify failed") + " (" + shortened + ")" : shortened;
     }
 
+    /** Whether a handshake failed because either side refused the other's certificate. */
+    public static boolean isRefusedCertificate(Throwable failure) {
+        return failure != null && (failure instanceof CertificateException || isRefusedCertificate(failure.getCause())
+                || TlsAlert.receivedIn(String.valueOf(failure.getMessage())) == TlsAlert.CERTIFICATE_UNKNOWN);
+    }
+
     /** The text for a fatal alert from the peer. */
     public static String alert(int code) {
         return Stream.of(TlsAlert.values()).filter(alert -> alert.code() == code).map(TlsAlert::text).findFirst().orElse("received TLS alert " + code);

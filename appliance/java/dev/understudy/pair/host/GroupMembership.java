@@ -8,11 +8,9 @@ import dev.understudy.net.group.GroupListener;
 import dev.understudy.net.group.GroupView;
 import dev.understudy.net.group.Member;
 import dev.understudy.net.group.MemberAddress;
-import dev.understudy.net.tls.Tls;
 import dev.understudy.pair.peering.Membership;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverSettings;
-import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.serve.role.ServerId;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -35,20 +33,18 @@ final class GroupMembership implements Membership, AutoCloseable {
     /**
      * Joins the group, if there is one: without one nothing of it is loaded.
      *
-     * @param names whether the server has certificates; then members are encrypted to each other with them
      * @param remotes where others can follow this server, given its address in the group
      * @param reports how this server's databases stand; must not wait
      * @param follow is told where the active server of a database can be reached, best first, if it is another one; empty when it has published none
      * @throws AdministrationException when this server cannot be a member
      */
-    static GroupMembership join(FailoverSettings settings, TlsNames names, Tls tls, Function<MemberAddress, List<String>> remotes,
+    static GroupMembership join(FailoverSettings settings, Function<MemberAddress, List<String>> remotes,
             Supplier<List<DatabaseReport>> reports, BiConsumer<String, List<String>> follow) {
         if (settings.group() == null) {
             return NONE;
         }
         try {
-            Group group = Group.open(settings.group(), names.forGroup(tls),
-                    () -> GroupReports.publication(settings, remotes, reports.get()));
+            Group group = Group.open(settings.group(), () -> GroupReports.publication(settings, remotes, reports.get()));
             group.listen(new ActiveRemotes(group, follow));
             return new GroupMembership(settings, group);
         } catch (GroupException e) {
@@ -110,6 +106,13 @@ final class GroupMembership implements Membership, AutoCloseable {
     @Override
     public boolean accepts(String proof, String challenge, String text) {
         return group != null && group.accepts(proof, challenge, text);
+    }
+
+    /** As {@link Group#leave}. */
+    void leave() {
+        if (group != null) {
+            group.leave();
+        }
     }
 
     @Override

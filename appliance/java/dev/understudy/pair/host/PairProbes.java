@@ -13,6 +13,7 @@ import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.PairModel;
 import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.health.FindingCode;
+import dev.understudy.serve.readiness.ConnectionTests;
 import dev.understudy.serve.readiness.GroupProbes;
 import dev.understudy.serve.readiness.HostProbes;
 import dev.understudy.serve.readiness.Probe;
@@ -84,9 +85,9 @@ public final class PairProbes {
             Optional.ofNullable(hosts.get(database)).ifPresent(host -> probes.add(HostProbes.disk(database, host.directory(), host::sizeBytes)));
             // Only where a partner has been found: OVN's resource agent names an address at which there is never one.
             Participations.remotes(participations.pair(database)).stream().filter(participations.pairing()::isConnectedTo)
-                    .forEach(remote -> probes.add(Probe.ofPeer(database, remote, () -> RemoteProbe.inquire("the partner", remote, tls))));
+                    .forEach(remote -> probes.add(Probe.ofPeer(database, remote, tests -> probePartner(database, remote, tests))));
             if (group == null) {
-                unprobed(participation).forEach(server -> probes.add(Probe.ofPeer(database, server.name(), () -> inquire(database, server))));
+                unprobed(participation).forEach(server -> probes.add(Probe.ofPeer(database, server.name(), _ -> inquire(database, server))));
             }
         }
         if (group != null) {
@@ -94,8 +95,8 @@ public final class PairProbes {
             List<Member> others = group.members().stream().filter(member -> !member.isSelf()).toList();
             boolean isAlone = others.stream().noneMatch(member -> member.presence() == Presence.PRESENT);
             others.stream().filter(member -> failover.voters().contains(member.name()) || isAlone || member.presence() == Presence.PRESENT)
-                    .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), () -> probe(group, member))
-                            .expectingPass(isSettled && member.presence() == Presence.PRESENT && member.publishedMs() > 0)));
+                    .forEach(member -> probes.add(Probe.ofPeer(Probe.ALL, member.name(), tests -> probe(group, member, tests))
+                            .expectingPass(isSettled && member.presence() == Presence.PRESENT)));
         }
         participations.registers().ifPresent(registers -> probes.add(Probe.local(Probe.ALL, FindingCode.REGISTER_PROBE, "",
                 registers.voters().isPresent() ? Remedy.of("on each voter run", "understudy", "check")
@@ -103,6 +104,14 @@ public final class PairProbes {
                         : Remedy.of("check the --register-program, " + failover.registerProgram() + ", and the store that it uses"),
                 () -> probe(registers)).expectingPass(isSettled)));
         return probes;
+    }
+
+    /** Null for a UNIX socket, whose server {@link #unprobed} finds. */
+    private Profile probePartner(String database, String remote, ConnectionTests tests) throws IOException {
+        ServerId server = participations.peers().connectedAt(remote);
+        Profile profile = server == null || remote.startsWith("unix:") ? null : inquiry.apply(message -> participations.peers().call(database, server, message));
+        tests.run(remote, profile, () -> RemoteProbe.inquire("the partner", remote, tls));
+        return profile;
     }
 
     /** The other servers in sync that this one has not reached at a TCP address. */
@@ -124,8 +133,8 @@ public final class PairProbes {
         return member.publication().databases().stream().anyMatch(report -> report.role() != DatabaseReport.Role.REPLICA);
     }
 
-    private Profile probe(Group group, Member member) throws IOException {
-        Profile profile = GroupProbes.inquire(group, member.address());
+    private Profile probe(Group group, Member member, ConnectionTests tests) throws IOException {
+        Profile profile = GroupProbes.inquire(group, member.address(), tests);
         isSound.put(member.name(), profile.fault().isEmpty());
         // As with a third node that is banned from promotion on purpose.
         boolean isSpare = !profile.fault().isEmpty() && group.members().stream()
@@ -134,7 +143,7 @@ public final class PairProbes {
             return profile.onlySettings();
         } else if (!profile.fault().isEmpty()) {
             return profile;
-        } else if (member.presence() != Presence.PRESENT || member.publishedMs() == 0) {
+        } else if (member.presence() != Presence.PRESENT) {
             throw new IOException(member.name() + " answers, but has not joined the group");
         }
         Optional<VoterUpkeep> voters = participations.registers().flatMap(SharedRegisters::voters);
@@ -142,8 +151,9 @@ public final class PairProbes {
             voters.get().probe(member.name());
         }
         if (isCandidate(member) && promotable().stream().anyMatch(one -> participations.pair(one.database()).followsGroup())) {
-            RemoteProbe.inquire(member.name(), member.publication().remotes().stream().findFirst().orElseThrow(() -> new Probe.Failure(
-                    member.name() + " has no remote that a backup could follow", "give it a writable ptcp: or pssl: remote without an RBAC role")), tls);
+            String remote = member.publication().remotes().stream().findFirst().orElseThrow(() -> new Probe.Failure(
+                    member.name() + " has no remote that a backup could follow", "give it a writable ptcp: or pssl: remote without an RBAC role"));
+            tests.run(remote, profile, () -> RemoteProbe.inquire(member.name(), remote, tls));
         }
         return profile;
     }

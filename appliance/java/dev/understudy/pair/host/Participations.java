@@ -8,7 +8,6 @@ import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.Group;
 import dev.understudy.net.group.MemberAddress;
 import dev.understudy.net.socket.RemoteList;
-import dev.understudy.net.tls.Tls;
 import dev.understudy.net.wire.Connection;
 import dev.understudy.net.wire.ConnectionHandler;
 import dev.understudy.pair.peering.LocalServer;
@@ -143,8 +142,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
      * @param follow is told where the active server of a database can be reached, best first, if it is another one; nothing when it has not said that
      * @throws AdministrationException when this server cannot be a member, or not with such voters
      */
-    public void join(Tls tls, Function<MemberAddress, List<String>> remotes, BiConsumer<String, List<String>> follow) {
-        group = GroupMembership.join(options.failover(), options.tls(), tls, remotes, this::reports,
+    public void join(Function<MemberAddress, List<String>> remotes, BiConsumer<String, List<String>> follow) {
+        group = GroupMembership.join(options.failover(), remotes, this::reports,
                 (database, active) -> threads.administration().execute(() -> follow.accept(database, active)));
         registers = SharedRegisters.of(options.failover(), options.repairsItself(), group.view());
     }
@@ -190,7 +189,7 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     /** Tells the group that this server goes, as the first thing before it does. */
     public void leaveGroup() {
-        group.close();
+        group.leave();
     }
 
     /** The members of the group, or null when there is none. */
@@ -664,5 +663,6 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         if (registers != null) {
             registers.close();
         }
+        group.close();
     }
 }

@@ -3,7 +3,6 @@ package dev.understudy.pair.host;
 import dev.understudy.net.group.DatabaseReport;
 import dev.understudy.net.group.Group;
 import dev.understudy.net.group.GroupListener;
-import dev.understudy.net.group.GroupView;
 import dev.understudy.net.group.Health;
 import dev.understudy.net.group.Member;
 import dev.understudy.net.group.MemberAddress;
@@ -16,7 +15,6 @@ import dev.understudy.pair.protocol.InitialRole;
 import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.pair.protocol.Timeouts;
 import dev.understudy.pair.vote.Electorate;
-import dev.understudy.pair.vote.Succession;
 import dev.understudy.pair.vote.SuccessionEnvironment;
 import dev.understudy.pair.vote.SuccessionView;
 import dev.understudy.pair.vote.SuccessionWatch;
@@ -31,7 +29,6 @@ import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.role.VoterTrouble;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -47,17 +43,16 @@ import java.util.function.Supplier;
  * the group tells. Any thread may call.
  */
 final class VotedFailover implements SharedRegisters {
-    private static final Duration ANSWER_LIMIT = Duration.ofMillis(Succession.ANSWER_LIMIT_MS);
     /** For how long the result of a probe of this server's disk counts. */
     private static final long PROBE_VALID_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final VotedRegisters registers;
-    private final GroupView group;
+    private final Group group;
     private final Map<String, SuccessionWatch> watches = new ConcurrentHashMap<>();
     /** What was noticed of members that are suspected. */
     private final Map<String, Suspicion.Cause> causes = new ConcurrentHashMap<>();
 
-    private VotedFailover(VotedRegisters registers, GroupView group) {
+    private VotedFailover(VotedRegisters registers, Group group) {
         this.registers = registers;
         this.group = group;
         group.listen(new GroupListener() {
@@ -73,7 +68,6 @@ final class VotedFailover implements SharedRegisters {
             public void suspected(Suspicion suspicion) {
                 causes.put(suspicion.member(), suspicion.cause());
                 registers.lost(suspicion.member());
-                watches.values().forEach(SuccessionWatch::look);
             }
         });
     }
@@ -86,11 +80,11 @@ final class VotedFailover implements SharedRegisters {
     static VotedFailover open(FailoverSettings settings, boolean repairsItself, Group group) {
         List<Voter> members = new ArrayList<>();
         for (MemberAddress member : settings.group().members()) {
-            members.add(new Voter(member.name(), member.host(), member.port() + FailoverSettings.VOTE_PORT_OFFSET));
+            members.add(new Voter(member.name(), member.host(), member.port()));
         }
         try {
             Electorate electorate = Electorate.of(settings.serverName(), members, List.copyOf(settings.voters()));
-            VoteSettings vote = new VoteSettings(electorate, settings.voteDirectory(), group.secretFiles()::secrets, repairsItself);
+            VoteSettings vote = new VoteSettings(electorate, settings.voteDirectory(), repairsItself, group.network());
             return new VotedFailover(VotedRegisters.prepare(vote), group);
         } catch (IllegalArgumentException e) {
             throw new AdministrationException("this server cannot vote: " + e.getMessage());
@@ -185,7 +179,8 @@ final class VotedFailover implements SharedRegisters {
             }
             ServerId active = roleStatus.register().epoch().active();
             return new SuccessionView(ReportedCopies.own(participation.self(), roleStatus), state(roleStatus), roleStatus.register(),
-                    sightOf(active, roleStatus), copies.backupsWithout(active), copies.isComplete() && copies.haveNoEpoch());
+                    sightOf(active, roleStatus), group.missing(active.name()), copies.backupsWithout(active),
+                    copies.isComplete() && copies.haveNoEpoch());
         }
 
         private static SuccessionView.State state(RoleStatus roleStatus) {
@@ -230,11 +225,6 @@ final class VotedFailover implements SharedRegisters {
                 probe = canTakeOver.get();
             }
             return probe.getNow(false);
-        }
-
-        @Override
-        public void ask(ServerId server, Consumer<Map<String, Boolean>> answer) {
-            group.askSuspicion(server.name(), ANSWER_LIMIT).thenAccept(answer);
         }
 
         @Override

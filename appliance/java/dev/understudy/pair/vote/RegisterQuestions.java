@@ -1,7 +1,6 @@
 package dev.understudy.pair.vote;
 
 import dev.understudy.cluster.raft.MemberClient;
-import dev.understudy.net.rpc.Credentials;
 import dev.understudy.serve.role.Register;
 import java.io.IOException;
 import java.util.HashSet;
@@ -38,7 +37,7 @@ final class RegisterQuestions implements AutoCloseable {
     /** After this time nobody waits for the answer any more: whoever asked asks again. */
     private static final long QUESTION_LIMIT_MS = 5_000;
 
-    /** A voter that owes this many late answers gets no more questions. Each would start a handshake, and keep a busy voter from ever finishing one. */
+    /** A voter that owes this many late answers gets no more questions. Each would only add to its load. */
     private static final int OVERDUE_LIMIT_QUESTIONS = 2;
 
     private final String name;
@@ -56,13 +55,13 @@ final class RegisterQuestions implements AutoCloseable {
     private final Set<Attempt> overdue = new HashSet<>();
 
     /** @param self the voter in this process, or null when there is none */
-    RegisterQuestions(VoteSettings settings, Credentials credentials, ScheduledExecutorService thread, Supplier<RegisterVoter> self) {
+    RegisterQuestions(VoteSettings settings, ScheduledExecutorService thread, Supplier<RegisterVoter> self) {
         this.name = settings.electorate().self();
         this.addresses = settings.addresses();
         this.voters = settings.electorate().voters().stream().map(Voter::name).toList();
         this.thread = thread;
         this.self = self;
-        this.connections = new MemberClient(settings.member(credentials, false, false));
+        this.connections = new MemberClient(settings.member(false, false));
     }
 
     private static final class Question {

@@ -5,9 +5,6 @@ import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.cluster.raft.MemberSettings;
 import dev.understudy.cluster.raft.MemberSupervisor;
-import dev.understudy.net.rpc.Credentials;
-import dev.understudy.net.rpc.Port;
-import dev.understudy.net.socket.HostNames;
 import dev.understudy.serve.role.Register;
 import dev.understudy.store.disk.DamagedFileException;
 import dev.understudy.store.disk.IoErrors;
@@ -35,7 +32,6 @@ final class RegisterVoter implements AutoCloseable {
     private static final long JOIN_EVERY_MS = 300;
 
     private final VoteSettings settings;
-    private final Credentials credentials;
     private final MemberSupervisor supervisor;
     private volatile RegisterLog log;
     private volatile boolean isJoining;
@@ -48,24 +44,16 @@ final class RegisterVoter implements AutoCloseable {
     /**
      * Opens the directory. Begins to vote if this voter has done so before, and else to join.
      *
-     * @throws IOException when the directory cannot be used, or the address
+     * @throws IOException when the directory cannot be used
      */
-    RegisterVoter(VoteSettings settings, Credentials credentials) throws IOException {
+    RegisterVoter(VoteSettings settings) throws IOException {
         this.settings = settings;
-        this.credentials = credentials;
         this.supervisor = new MemberSupervisor(settings.directory(), new Owner());
         this.log = new RegisterLog(supervisor);
         try {
             PrivateDirectory.make(settings.directory());
         } catch (AccessDeniedException e) {
             throw new IOException(e.getFile() + ": Permission denied", e);
-        }
-        try {
-            Port.requirePossible(settings.address());
-        } catch (IOException e) {
-            if (!HostNames.isNotUp(e)) {
-                throw e;
-            }
         }
         if (VoteDirectory.isInUse(settings.directory())) {
             throw new IOException("another process is using the vote directory " + settings.directory() + "; give each group its own directory");
@@ -126,12 +114,12 @@ final class RegisterVoter implements AutoCloseable {
     /** @param founds whether all voters are members until the log says otherwise */
     private void start(boolean wasMember, boolean founds) throws IOException {
         log = new RegisterLog(supervisor);
-        supervisor.adopt(new Member(settings.member(credentials, wasMember, founds), log, Member.NOTHING_TOLD));
+        supervisor.adopt(new Member(settings.member(wasMember, founds), log, Member.NOTHING_TOLD));
     }
 
     private void join() throws IOException, InterruptedException {
         isJoining = true;
-        MemberSettings empty = settings.member(credentials, false, false);
+        MemberSettings empty = settings.member(false, false);
         try (MemberClient others = new MemberClient(empty)) {
             VoterJoining joining = new VoterJoining(settings, others);
             VoterJoining.Way way;

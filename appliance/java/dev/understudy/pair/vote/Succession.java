@@ -7,7 +7,6 @@ import dev.understudy.serve.role.ServerId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -15,15 +14,9 @@ import java.util.Set;
  * it too. Of several candidates the best goes first, and each of the others a moment later, in case those before it fail. A mistake here costs time;
  * whether a promotion is allowed is for the register to say.
  *
- * <p>An automaton for one database: told what is seen and what others answer, it says what to do. Used by one thread at a time.
+ * <p>An automaton for one database: told what is seen, it says what to do. Used by one thread at a time.
  */
 public final class Succession {
-    /** How often the others are asked while the active server is missed, once they have answered. */
-    static final long ASK_EVERY_MS = 250;
-    /** How long the others have to find out, before they are asked anew: longer than it takes them to give up a server that is silent. */
-    public static final long ANSWER_LIMIT_MS = 1_200;
-    /** After this time an answer counts no more. */
-    static final long OPINION_LIMIT_MS = ANSWER_LIMIT_MS + 2 * ASK_EVERY_MS;
     /** How long a candidate leaves to the one before it. */
     static final long TURN_MS = 400;
     /** A promotion that has led to nothing after this time is tried again. */
@@ -41,9 +34,6 @@ public final class Succession {
 
     /** What is to be done. */
     public sealed interface Step {
-        /** Ask all members whether they can reach the active server; {@link #answered} follows, with this number. */
-        record Ask(long question, ServerId active) implements Step {}
-
         /** Promote this server, without force. */
         record Promote(String reason) implements Step {}
 
@@ -68,15 +58,9 @@ public final class Succession {
     private long changedBeforeMs = NEVER;
     private long lookedMs = NEVER;
     private long doubtUntilMs;
-    /** Since when the active server is missed, or the group complete without one; or never. */
+    /** Since when there is a reason to promote a server: a majority misses the active one, that one has resigned, or the group is complete without one. */
     private long sinceMs = Long.MAX_VALUE;
-    private long question;
-    private long askedMs;
-    /** Whether the last question has not been answered. */
-    private boolean isAsking;
-    /** When a majority agreed the last time, and since when without a break; or never. */
-    private long agreedMs = NEVER;
-    private long agreedSinceMs;
+
     private long promotedMs = NEVER;
     /** What the register said then, as far as this server knew: if it says something else, that was refused. */
     private Register promotedFor = Register.NONE;
@@ -96,7 +80,7 @@ public final class Succession {
     }
 
     /**
-     * Takes what is seen now; called at least every 250 ms, and whenever something has changed.
+     * Takes what is seen now; called at least every 500 ms, and whenever something has changed.
      *
      * @param nowMs a time that never goes back
      */
@@ -175,24 +159,20 @@ public final class Succession {
     }
 
     private void succeed(List<Step> steps, long nowMs) {
-        sinceMs = Math.min(sinceMs, nowMs);
-        boolean isAgreed = agreedMs != NEVER && nowMs - agreedMs < OPINION_LIMIT_MS;
-        boolean isGone = sight.active() == SuccessionView.Active.GONE;
-        boolean isEarly = !isGone && changedBeforeMs != NEVER && nowMs - changedBeforeMs < pauseMs;
-        if (isAgreed && !isEarly && nowMs - agreedSinceMs >= rank() * TURN_MS) {
-            promote(steps, epoch.active() + (isGone ? " is down" : " is not responding") + ", as a majority of " + voters.size() + " voters confirms",
-                    nowMs);
+        if (!sight.missing().contains(self.name()) || sight.missing().stream().filter(voters::contains).count() < majority) {
+            forget();
             return;
         }
-        if (isAgreed && isEarly && !isHeldBack) {
+        sinceMs = Math.min(sinceMs, nowMs);
+        boolean isGone = sight.active() == SuccessionView.Active.GONE;
+        boolean isEarly = !isGone && changedBeforeMs != NEVER && nowMs - changedBeforeMs < pauseMs;
+        if (!isEarly && nowMs - sinceMs >= rank() * TURN_MS) {
+            promote(steps, epoch.active() + (isGone ? " is down" : " is not responding") + ", as a majority of " + voters.size() + " voters confirms",
+                    nowMs);
+        } else if (isEarly && !isHeldBack) {
             isHeldBack = true;
             steps.add(new Step.Say(epoch.active() + " is unreachable, but the active server has changed twice within " + (nowMs - changedBeforeMs) / 1000
                     + " s; delaying the failover by at most " + pauseMs / 1000 + " s to avoid flapping"));
-        }
-        if (askedMs < sinceMs || nowMs - askedMs >= (isAsking ? ANSWER_LIMIT_MS : ASK_EVERY_MS)) {
-            askedMs = nowMs;
-            isAsking = true;
-            steps.add(new Step.Ask(++question, epoch.active()));
         }
     }
 
@@ -210,25 +190,9 @@ public final class Succession {
         }
     }
 
-    /**
-     * Takes what the members answered; what that leads to comes with the next look.
-     *
-     * @param answers by name, whether a member cannot reach the active server; who did not answer is missing
-     */
-    public void answered(long number, Map<String, Boolean> answers, long nowMs) {
-        if (number != question) {
-            return;
-        }
-        isAsking = false;
-        long missing = answers.entrySet().stream().filter(answer -> answer.getValue() && voters.contains(answer.getKey())).count();
-        if (missing >= majority && answers.getOrDefault(self.name(), true)) {
-            if (agreedMs == NEVER || nowMs - agreedMs >= OPINION_LIMIT_MS) {
-                agreedSinceMs = nowMs;
-            }
-            agreedMs = nowMs;
-        } else {
-            agreedMs = NEVER;
-        }
+    /** Whether the passing of a short time can lead to a step, although nothing else changes. */
+    public boolean isWaiting() {
+        return sinceMs != Long.MAX_VALUE || lookedMs < doubtUntilMs;
     }
 
     /** How many of the others are better. */
@@ -241,9 +205,6 @@ public final class Succession {
 
     private void forget() {
         sinceMs = Long.MAX_VALUE;
-        agreedMs = NEVER;
         isHeldBack = false;
-        // An answer that is still on its way is about another moment.
-        question++;
     }
 }

@@ -1,20 +1,9 @@
 package dev.understudy.pair.vote;
 
-import dev.understudy.serve.role.ServerId;
-import java.util.Map;
-import java.util.function.Consumer;
-
 /** What a {@link Succession} looks at and acts on. The methods are called by one thread and must not wait. */
 public interface SuccessionEnvironment {
     /** What is to be seen now; null when there is nothing yet. */
     SuccessionView look();
-
-    /**
-     * Asks all members whether they can reach a server.
-     *
-     * @param answer given, on any thread, by name whether a member cannot; those who do not answer in time are missing
-     */
-    void ask(ServerId server, Consumer<Map<String, Boolean>> answer);
 
     /** Promotes this server's copy, which the register names as active already. */
     void promote(String reason);

@@ -3,6 +3,7 @@ package dev.understudy.pair.vote;
 import dev.understudy.pair.protocol.Candidate;
 import dev.understudy.serve.role.Register;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What a server sees of a database and of those who hold copies, when it thinks about whether its own copy is to be promoted.
@@ -11,10 +12,12 @@ import java.util.List;
  * @param state what its part is
  * @param register the last value of the register that it knows of
  * @param active what is to be seen of the server that the register names as active
+ * @param missing the members that cannot reach that server, of this one and those that it hears
  * @param others the other servers that are there and may become active, without the one that the register names as active
  * @param isComplete whether every member of the group is there and has said what it holds
  */
-public record SuccessionView(Candidate own, State state, Register register, Active active, List<Candidate> others, boolean isComplete) {
+public record SuccessionView(Candidate own, State state, Register register, Active active, Set<String> missing, List<Candidate> others,
+        boolean isComplete) {
     public SuccessionView {
         others = List.copyOf(others);
     }

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 public final class SuccessionWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("vote");
 
-    /** How often it looks when nobody says that something has changed. */
+    /** How often it looks without a call of {@link #look}: while the succession waits for a time to pass, and otherwise. */
     private static final long LOOK_EVERY_MS = 100;
+    private static final long IDLE_LOOK_EVERY_MS = 500;
 
     private final String database;
     private final ServerId self;
@@ -26,7 +27,10 @@ public final class SuccessionWatch implements AutoCloseable {
     private final SuccessionEnvironment surroundings;
     private final RegisterStore store;
     private final ScheduledExecutorService thread;
-    private final ScheduledFuture<?> turns;
+    private volatile boolean isClosed;
+
+    /** Used on the thread; null before the first turn. */
+    private ScheduledFuture<?> next;
 
     SuccessionWatch(String database, Electorate electorate, long pauseMs, SuccessionEnvironment surroundings, RegisterStore store,
             ScheduledExecutorService thread) {
@@ -36,38 +40,37 @@ public final class SuccessionWatch implements AutoCloseable {
         this.surroundings = surroundings;
         this.store = store;
         this.thread = thread;
-        this.turns = thread.scheduleWithFixedDelay(this::turn, 0, LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
+        look();
     }
 
     /** Says that there is something to be seen: a member was lost, say. Any thread may call. */
     public void look() {
-        if (!turns.isCancelled() && !thread.isShutdown()) {
+        if (!thread.isShutdown()) {
             thread.execute(this::turn);
         }
     }
 
     private void turn() {
+        if (next != null) {
+            next.cancel(false);
+        }
+        if (isClosed) {
+            return;
+        }
         try {
-            SuccessionView sight = turns != null && turns.isCancelled() ? null : surroundings.look();
+            SuccessionView sight = surroundings.look();
             if (sight != null) {
                 run(succession.look(sight, nowMs()));
             }
         } catch (RuntimeException e) {
             LOG.error("{}: internal error while monitoring the active server; please report this bug", database, e);
         }
+        next = thread.schedule(this::turn, succession.isWaiting() ? LOOK_EVERY_MS : IDLE_LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
     private void run(List<Succession.Step> steps) {
         for (Succession.Step step : steps) {
             switch (step) {
-                case Succession.Step.Ask(long question, ServerId active) -> surroundings.ask(active, answers -> {
-                    if (!thread.isShutdown()) {
-                        thread.execute(() -> {
-                            succession.answered(question, answers, nowMs());
-                            turn();
-                        });
-                    }
-                });
                 case Succession.Step.Promote(String reason) -> {
                     LOG.warn("{}: {}; starting a failover to this server", database, reason);
                     surroundings.succeed(reason);
@@ -95,6 +98,6 @@ public final class SuccessionWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        turns.cancel(false);
+        isClosed = true;
     }
 }

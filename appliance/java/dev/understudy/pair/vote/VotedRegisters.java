@@ -1,7 +1,6 @@
 package dev.understudy.pair.vote;
 
 import dev.understudy.cluster.raft.Member;
-import dev.understudy.net.rpc.Credentials;
 import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Register;
@@ -54,7 +53,6 @@ public final class VotedRegisters implements AutoCloseable {
     private final CountDownLatch wanted = new CountDownLatch(1);
     private final CompletableFuture<Void> begun;
     private final VoterUpkeep upkeep;
-    private volatile Credentials credentials;
     private volatile RegisterQuestions questions;
     private final List<Reading> waiting = new ArrayList<>();
     private volatile RegisterVoter voter;
@@ -82,8 +80,7 @@ public final class VotedRegisters implements AutoCloseable {
             return;
         }
         try {
-            credentials = settings.credentials();
-            questions = new RegisterQuestions(settings, credentials, thread, () -> voter);
+            questions = new RegisterQuestions(settings, thread, () -> voter);
             vote();
         } catch (IOException e) {
             throw new CompletionException(e);
@@ -92,7 +89,7 @@ public final class VotedRegisters implements AutoCloseable {
 
     private void vote() throws IOException {
         if (settings.electorate().isVoter()) {
-            voter = new RegisterVoter(settings, credentials);
+            voter = new RegisterVoter(settings);
             if (thread.isShutdown()) {
                 voter.close();
                 return;
@@ -109,7 +106,7 @@ public final class VotedRegisters implements AutoCloseable {
     /**
      * Begins to vote, if this process is a voter, and to answer.
      *
-     * @throws IOException when the voter's directory or its address cannot be used
+     * @throws IOException when the voter's directory cannot be used
      */
     public static VotedRegisters open(VoteSettings settings) throws IOException {
         VotedRegisters registers = prepare(settings);
@@ -125,7 +122,7 @@ public final class VotedRegisters implements AutoCloseable {
     /**
      * Begins; returns when this process votes, if it is a voter, or asks to.
      *
-     * @throws IOException when the voter's directory or its address cannot be used; this is closed then
+     * @throws IOException when the voter's directory cannot be used; this is closed then
      */
     public void takePart() throws IOException {
         wanted.countDown();
@@ -316,11 +313,10 @@ public final class VotedRegisters implements AutoCloseable {
         return voter;
     }
 
-    Credentials credentials() throws IOException {
+    void requireBegun() throws IOException {
         if (!begun.isDone()) {
             throw new Probe.Failure("the voter here is starting", "wait a few seconds and check again; if this persists, read this server's log");
         }
-        return credentials;
     }
 
     /** Commits an entry that changes nothing. The result says whether that worked. */
@@ -335,7 +331,7 @@ public final class VotedRegisters implements AutoCloseable {
         return trouble;
     }
 
-    /** Asks each new leader something, so that there is a connection to it, and all code is loaded, when a promotion must be quick. */
+    /** Asks each new leader something, so that all code is loaded when a promotion must be quick. */
     private void greetLeader() {
         String leader = voter.leader();
         if (leader != null && !leader.equals(greeted)) {

@@ -2,7 +2,6 @@ package dev.understudy.pair.vote;
 
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.net.rpc.Address;
-import dev.understudy.net.rpc.Credentials;
 import dev.understudy.serve.readiness.Probe;
 import java.io.IOException;
 import java.util.HashSet;
@@ -13,10 +12,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Asks the voters about their logs, on new connections. Every method blocks. */
-record VoterCensus(VoteSettings settings, Credentials credentials) {
+/** Asks the voters about their logs. Every method blocks. */
+record VoterCensus(VoteSettings settings) {
     private MemberClient connect() {
-        return new MemberClient(settings.member(credentials, false, false));
+        return new MemberClient(settings.member(false, false));
     }
 
     MemberClient.Info ask(String voter, String address) throws IOException {

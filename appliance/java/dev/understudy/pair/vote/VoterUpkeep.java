@@ -36,7 +36,8 @@ public final class VoterUpkeep {
     }
 
     private VoterCensus census() throws IOException {
-        return new VoterCensus(settings, registers.credentials());
+        registers.requireBegun();
+        return new VoterCensus(settings);
     }
 
     /** The configured voters, without those that the others have removed. Does not block. */

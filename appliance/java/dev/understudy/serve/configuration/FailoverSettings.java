@@ -27,8 +27,6 @@ public record FailoverSettings(String serverName, FailoverMode mode, GroupSettin
     public static final String PACEMAKER_PREFIX = "pacemaker:";
     /** With fewer there is no majority once one is lost. */
     public static final int LEAST_VOTERS = 3;
-    /** A voter listens for other voters on the port that is higher than its port in the group by this. */
-    public static final int VOTE_PORT_OFFSET = 1;
     /** When a write is acknowledged, when nothing is said: as long as no other Understudy server follows, that is at once. */
     public static final CommitPolicy DEFAULT_POLICY = new CommitPolicy.Sync(1);
     /** Nothing is said. */

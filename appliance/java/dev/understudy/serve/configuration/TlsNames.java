@@ -1,9 +1,5 @@
 package dev.understudy.serve.configuration;
 
-import dev.understudy.net.group.Group;
-import dev.understudy.net.tls.Tls;
-import dev.understudy.net.tls.TlsEngines;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -32,11 +28,5 @@ public record TlsNames(String privateKey, String certificate, String caCert, boo
     public Stream<String> columns() {
         return Stream.of(privateKey, certificate, caCert, protocols, ciphers, ciphersuites, serverName)
                 .filter(name -> name != null && ColumnName.looksLike(name));
-    }
-
-    /** The TLS between the members of a group. Certificates that a database names are optional there, because a new copy is empty. */
-    public Supplier<TlsEngines> forGroup(Tls tls) {
-        boolean isFromDatabase = Stream.of(privateKey, certificate, caCert).anyMatch(name -> name != null && name.startsWith("db:"));
-        return privateKey == null ? null : isFromDatabase ? Group.optionalCertificates(tls) : tls::engines;
     }
 }

@@ -2,9 +2,11 @@ package dev.understudy.serve.readiness;
 
 import dev.understudy.net.group.Group;
 import dev.understudy.net.group.MemberAddress;
+import dev.understudy.net.socket.HostNames;
 import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.role.Remedy;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,12 +33,16 @@ public final class GroupProbes {
     }
 
     /** Blocks. */
-    public static Profile inquire(Group group, MemberAddress member) throws IOException {
-        try {
-            return Profile.decode(group.inquire(member));
-        } catch (IOException e) {
-            throw Probe.unreachable(member.name(), member.place(), e);
-        }
+    public static Profile inquire(Group group, MemberAddress member, ConnectionTests tests) throws IOException {
+        // A connection would fall back on the last known address, which a restart forgets.
+        InetAddress address = reach(member, () -> HostNames.resolve(member.host()));
+        Profile profile = Profile.decode(reach(member, () -> group.inquire(member)));
+        tests.run(member.place(), List.of(address, profile.settings()), () -> reach(member, () -> group.inquireOnNewConnection(member)));
+        return profile;
+    }
+
+    private static <T> T reach(MemberAddress member, Probe.Request<T> request) throws IOException {
+        return Probe.reach(member.name(), member.place(), request);
     }
 
     /** Leaves out addresses, which may differ where members reach each other through different networks. */

@@ -6,6 +6,7 @@ import dev.understudy.serve.health.FindingCode;
 import dev.understudy.serve.role.Remedy;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLException;
 
 /**
@@ -19,10 +20,10 @@ import javax.net.ssl.SSLException;
 public record Probe(String database, FindingCode code, String name, Remedy remedy, Action action, boolean mayPass) {
     public static final String ALL = "";
 
-    /** Blocks, and may be interrupted. */
+    /** Blocks. It may outlast its time limit, so each of its waits must have a limit of its own. */
     public interface Action {
         /** Returns the profile of the server that was probed; null for a probe of this one. */
-        Profile run() throws IOException;
+        Profile run(ConnectionTests tests) throws IOException;
     }
 
     /** A test without a result. */
@@ -53,7 +54,7 @@ public record Probe(String database, FindingCode code, String name, Remedy remed
 
     /** A probe of this server. The other servers report its failure too. */
     public static Probe local(String database, FindingCode code, String name, Remedy remedy, Test test) {
-        return new Probe(database, code, name, remedy, () -> {
+        return new Probe(database, code, name, remedy, _ -> {
             test.run();
             return null;
         }, true);
@@ -78,8 +79,24 @@ public record Probe(String database, FindingCode code, String name, Remedy remed
         return code.subject(name);
     }
 
+    /** A request to another server. */
+    public interface Request<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs a request, and names the server in its failure. */
+    public static <T> T reach(String peer, String address, Request<T> request) throws IOException {
+        try {
+            return request.run();
+        } catch (IOException e) {
+            throw unreachable(peer, address, e);
+        } catch (CompletionException e) {
+            throw unreachable(peer, address, e.getCause());
+        }
+    }
+
     /** Says which connection has failed. */
-    public static IOException unreachable(String peer, String address, IOException cause) {
+    public static IOException unreachable(String peer, String address, Throwable cause) {
         String reason = cause instanceof SSLException ? "TLS handshake: " + TlsErrors.text(cause)
                 : cause instanceof EOFException ? "connection closed" : SystemErrors.text(cause);
         return new IOException("a new connection to " + peer + " at " + address + " fails: " + reason, cause);

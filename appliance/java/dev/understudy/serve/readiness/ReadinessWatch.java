@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,17 +26,22 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a process's probes at a low rate, and keeps their results. Thread-safe; only {@link #runAll} blocks. */
+/** Runs a process's probes at a low rate, and keeps their results. Thread-safe; only {@link #runAll} and {@link #testConnections} block. */
 public final class ReadinessWatch implements AutoCloseable {
-    /** A lasting fault is reported within this time: a period, and two attempts with a pause between them. */
+    /**
+     * A lasting fault is reported within this time: a period, and two attempts with a pause between them. One that affects only new connections
+     * may take {@linkplain ConnectionTests a minute} more.
+     */
     public static final int INTERVAL_MS = 20_000;
 
-    /** A probe that takes longer has failed. */
+    /** A probe that takes longer has failed, until it ends. */
     public static final int PROBE_LIMIT_MS = 4_000;
 
     private static final int PERIOD_MS = 10_000;
     private static final int RETRY_MS = 750;
+    /** How often the plan is read: while a probe is failing or has not passed yet, and otherwise. */
     private static final int TICK_MS = 250;
+    private static final int IDLE_TICK_MS = 2_000;
 
     /** A probe that keeps failing pauses this many times as long as it took, so that it does not add to an overload. */
     private static final int PAUSE_FACTOR = 4;
@@ -48,6 +52,11 @@ public final class ReadinessWatch implements AutoCloseable {
     private final Map<String, Schedule> schedules = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("readiness").factory());
     private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("readiness-probe").factory());
+
+    private final ConnectionTests tests = new ConnectionTests(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+
+    /** Those with which the probes last ran. Guarded by this object. */
+    private Object credentials;
 
     /** The subjects that the log has reported. Used by the timer. */
     private Set<String> logged = Set.of();
@@ -61,6 +70,11 @@ public final class ReadinessWatch implements AutoCloseable {
 
         /** The findings that need no probe. */
         List<Finding> warnings();
+
+        /** Stands for the keys, certificates and secrets of new connections. When it changes, those are tested. */
+        default Object credentials() {
+            return "";
+        }
 
         /** As in {@link Profile}. */
         default Offer offer() {
@@ -83,10 +97,16 @@ public final class ReadinessWatch implements AutoCloseable {
             schedule(probe).finding = new Finding(probe.code(), probe.name(), Health.DEGRADED,
                     "the server has just started, and its first \"" + probe.subject() + "\" check is pending", "check again in a few seconds");
         }
-        timer.scheduleWithFixedDelay(() -> Writer.guarded(() -> {
+        timer.execute(this::tick);
+    }
+
+    private void tick() {
+        Writer.guarded(() -> {
             run(false);
             log();
-        }), 0, TICK_MS, TimeUnit.MILLISECONDS);
+        });
+        boolean isIdle = schedules.values().stream().allMatch(schedule -> schedule.finding == null && schedule.failures == 0);
+        timer.schedule(this::tick, isIdle ? IDLE_TICK_MS : TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Runs every probe now, and returns when the findings are up to date. */
@@ -94,6 +114,12 @@ public final class ReadinessWatch implements AutoCloseable {
         schedules.values().forEach(schedule -> schedule.attempt.join());
         run(true);
         schedules.values().forEach(schedule -> schedule.attempt.join());
+    }
+
+    /** Runs every probe now. Returns why a new connection fails to a server that answers on an open one. */
+    public Optional<String> testConnections() {
+        runAll();
+        return tests.failure().map(IOException::getMessage);
     }
 
     private Schedule schedule(Probe probe) {
@@ -104,6 +130,12 @@ public final class ReadinessWatch implements AutoCloseable {
 
     private synchronized void run(boolean isRequested) {
         if (!threads.isShutdown()) {
+            Object before = credentials;
+            credentials = plan.credentials();
+            if (isRequested || !credentials.equals(before)) {
+                tests.forget();
+                schedules.values().forEach(schedule -> schedule.pauseMs = 0);
+            }
             schedules.values().retainAll(plan.probes().stream().map(this::schedule).toList());
             schedules.values().forEach(schedule -> schedule.run(isRequested));
         }
@@ -156,7 +188,7 @@ public final class ReadinessWatch implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        timer.shutdown();
+        timer.shutdownNow();
         threads.shutdownNow();
     }
 
@@ -168,7 +200,7 @@ public final class ReadinessWatch implements AutoCloseable {
         private volatile long passedNs = endedNs;
         private volatile long pauseMs;
 
-        /** Outlasts an attempt whose thread cannot be interrupted, as during a name lookup. */
+        /** Outlasts an attempt that has timed out. */
         private volatile boolean isBusy;
         private volatile long failures;
         private volatile Finding finding;
@@ -187,31 +219,30 @@ public final class ReadinessWatch implements AutoCloseable {
             }
             long startNs = System.nanoTime();
             CompletableFuture<Profile> result = new CompletableFuture<>();
-            Future<?> task = threads.submit(() -> {
-                try {
-                    result.complete(execute());
-                } catch (IOException | RuntimeException e) {
-                    result.completeExceptionally(e);
+            isBusy = true;
+            threads.execute(() -> execute(result));
+            attempt = result.copy().orTimeout(PROBE_LIMIT_MS, TimeUnit.MILLISECONDS).handle((_, _) -> {
+                if (!result.isDone()) {
+                    conclude(null, new TimeoutException(), isRequested, PROBE_LIMIT_MS);
                 }
-            });
-            attempt = result.orTimeout(PROBE_LIMIT_MS, TimeUnit.MILLISECONDS).handle((profile, failure) -> {
-                task.cancel(failure instanceof TimeoutException);
-                conclude(profile, failure, isRequested, elapsedMs(startNs));
+                result.whenComplete((profile, failure) -> {
+                    conclude(profile, failure, isRequested, elapsedMs(startNs));
+                    isBusy = false;
+                });
                 return null;
             });
         }
 
-        private Profile execute() throws IOException {
-            isBusy = true;
+        private void execute(CompletableFuture<Profile> result) {
             try {
-                return probe.action().run();
-            } finally {
-                isBusy = false;
+                result.complete(probe.action().run(tests));
+            } catch (IOException | RuntimeException e) {
+                result.completeExceptionally(e);
             }
         }
 
         /** A single failure between two passes is not reported, because a pause of either process can cause it. */
-        private void conclude(Profile profile, Throwable failure, boolean isRequested, long tookMs) {
+        private synchronized void conclude(Profile profile, Throwable failure, boolean isRequested, long tookMs) {
             Finding found = switch (failure) {
                 case null -> profile == null ? null : obstacle(probe.peer(), profile).orElse(null);
                 case Probe.Failure known -> degraded(known.getMessage(), known.remedy());

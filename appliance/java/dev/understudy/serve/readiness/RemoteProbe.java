@@ -32,7 +32,9 @@ public final class RemoteProbe {
     /** The request. Its result is a {@link Profile}, as a string. */
     public static final String METHOD = "understudy.profile";
 
-    private static final int LIMIT_MS = 3_000;
+    private static final int CONNECT_LIMIT_MS = 3_000;
+    /** A slow server is reported long before this, but its handshake continues: another would be no faster. */
+    private static final int ANSWER_LIMIT_MS = 30_000;
     private static final int REPLY_LIMIT_BYTES = 64 << 10;
 
     private RemoteProbe() {}
@@ -45,8 +47,8 @@ public final class RemoteProbe {
         }
         try (SocketChannel plain = SocketChannel.open()) {
             TcpOptions.apply(plain);
-            plain.socket().connect(new InetSocketAddress(HostNames.resolve(place.host()), place.port()), LIMIT_MS);
-            CompletableFuture.delayedExecutor(2 * LIMIT_MS, TimeUnit.MILLISECONDS).execute(() -> abort(plain));
+            plain.socket().connect(new InetSocketAddress(HostNames.resolve(place.host()), place.port()), CONNECT_LIMIT_MS);
+            CompletableFuture.delayedExecutor(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS).execute(() -> abort(plain));
             if (remote.transport() != Remote.Transport.TLS) {
                 return request(plain);
             }

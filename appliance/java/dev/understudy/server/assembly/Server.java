@@ -163,7 +163,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         this.management = new Management(new ManagedServer(participations.pairing(), participations::known, clusters, plan::siblings, participations::group,
                 this::health, sessions::countClients, () -> profile(Probe.ALL).settings().get(Profile.VERSION), drain, options.failover()), this::nowMs);
         threads.timer().scheduleWithFixedDelay(management::expire, 1, 1, TimeUnit.SECONDS);
-        participations.join(tls.tls(), remotes::sources, backups::activeIs); // The members hear at once how this server fares.
+        participations.join(remotes::sources, backups::activeIs); // The members hear at once how this server fares.
         Optional.ofNullable(participations.group()).ifPresent(group -> group.setProfile(() -> profile(Probe.ALL).encode()));
         if (options.tape().isLive()) {
             health.start();

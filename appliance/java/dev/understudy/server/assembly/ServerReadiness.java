@@ -75,6 +75,12 @@ record ServerReadiness(ServerOptions options, Participations participations, Pai
     }
 
     @Override
+    public Object credentials() {
+        return List.of(Optional.ofNullable(tls.loaded()), tls.refusesPeers(),
+                Stream.concat(clusterSecret(), pairs.secret()).map(files -> files.state().fingerprint()).toList());
+    }
+
+    @Override
     public Offer offer() {
         if (!canTakeOver()) {
             return null;

@@ -86,6 +86,11 @@ public final class ClientMover {
         return Optional.ofNullable(load.profile()).flatMap(profile -> readiness.obstacle(server, profile));
     }
 
+    /** As {@link ReadinessWatch#testConnections}. */
+    Optional<String> testConnections() {
+        return readiness.testConnections();
+    }
+
     long countMovable(long ageMs) {
         return sessions.countMovable(ageMs);
     }

@@ -143,6 +143,12 @@ public final class Drain {
         if (!mover.await(() -> isRequestCanceled || hasTakers() && refusal(isForced).isEmpty())) {
             requireOthers(isForced);
         }
+        if (!isForced) {
+            // The clients will need new connections, and so will this server after its restart.
+            mover.testConnections().ifPresent(fault -> {
+                throw new AdministrationException(fault + FORCE_HINT);
+            });
+        }
         CompletableFuture<String> current = begin();
         try {
             handOverRoles(isForced);

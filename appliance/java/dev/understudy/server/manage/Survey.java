@@ -6,7 +6,6 @@ import dev.understudy.net.group.Health;
 import dev.understudy.net.group.Member;
 import dev.understudy.net.group.Presence;
 import dev.understudy.serve.health.HealthJudgement;
-import dev.understudy.serve.readiness.GroupProbes;
 import dev.understudy.serve.readiness.Profile;
 import dev.understudy.serve.role.PeerStatus;
 import java.io.IOException;
@@ -113,7 +112,7 @@ final class Survey {
     /** Returns null if the member does not answer. */
     private SiteRow inquire(Group group, Member member) {
         try {
-            Profile profile = GroupProbes.inquire(group, member.address());
+            Profile profile = Profile.decode(group.inquire(member.address()));
             String version = profile.settings().get(Profile.VERSION);
             if (member.publication().isOfWitness()) {
                 return row(member.name(), PeerStatus.WITNESS, (profile.fault().isEmpty() ? Health.GOOD : Health.DEGRADED).word(), null, null, version);

@@ -26,7 +26,7 @@ class LayersTest {
             "base vlog,replay,memory",
             "data value,json schema engine monitor",
             "store disk record storage archive",
-            "net socket tls wire client,rpc,group",
+            "net socket tls wire client,rpc group",
             "serve role configuration access transact forward,timeline,verify health readiness",
             "relay replication host",
             "cluster file raft host",

@@ -6,11 +6,10 @@ import dev.understudy.support.Certificates;
 import dev.understudy.support.pair.VotingPair;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A pair with a witness whose servers have certificates for their clients, and so use them in the group too. */
+/** A pair with a witness whose servers have certificates for their clients. */
 class CertifiedGroupTest {
     @TempDir
     Path directory;
@@ -20,9 +19,7 @@ class CertifiedGroupTest {
         failOver(Certificates.make(directory));
     }
 
-    /** On a busy machine, a handshake with RSA takes longer than a probe may. */
     @Test
-    @Tag("soak")
     void soDoesOneWithAnRsaKey() throws IOException {
         failOver(Certificates.makeWithRsa(directory));
     }

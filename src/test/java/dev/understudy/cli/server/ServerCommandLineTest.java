@@ -268,8 +268,6 @@ class ServerCommandLineTest {
         assertWrong("--voters=a,b,x: \"x\" is not a member", "--voters=a,b,x", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--voters=a,b,b: \"b\" is named twice", "--voters=a,b,b", three, "--server-name=a", secret, "--failover=vote");
         assertWrong("--group=a=h:1,b=h:3: --failover=vote needs 3 voters or more", "--group=a=h:1,b=h:3", "--server-name=a", secret, "--failover=vote");
-        assertWrong("--group=a=h:1,b=h:2,c=h:9: voter a also uses port 2, the one after its own; give b another port", "--group=a=h:1,b=h:2,c=h:9",
-                "--server-name=a", secret, "--failover=vote");
         assertWrong("--config-file is mutually exclusive with --sync-from", "--config-file=x", "--replica", "--sync-from=tcp:h:1");
     }
 

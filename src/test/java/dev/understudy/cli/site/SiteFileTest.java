@@ -90,7 +90,7 @@ class SiteFileTest {
         assertRefused(SITE.replace("failover: witness", "failover: cluster"), ", line 2: servers: 'failover: cluster' needs at least three servers");
         assertRefused(SITE.replace("failover: witness", "failover: manual"), ", line 3: witness: applies only");
         assertRefused(SITE + "databases:\n- ovn-nb\n- ovn-bs\n", ", line 7: databases: ovn-bs is not one of OVN's databases");
-        assertRefused(SITE + "databases:\n- ovn-nb\n- name: ovn-sb\n  port: 7801\n", ", line 8: databases.port: port 7801 is already used by ovn-nb");
+        assertRefused(SITE + "databases:\n- ovn-nb\n- name: ovn-sb\n  port: 7800\n", ", line 8: databases.port: port 7800 is already used by ovn-nb");
         assertRefused(SITE + "databases: [{name: own, port: 6640}]\n", ", line 5: databases.http-port: is required");
         assertRefused(SITE + "addresses:\n  nb1: 192.0.2.1\n  nb22: 192.0.2.2\n", ", line 7: addresses.nb22: is not a host of this site\ndid you mean 'nb2'?");
         assertRefused(SITE + "addresses: {nb1: '2001:db8::1'}\n", ", line 5: addresses.nb1: an IPv6 address needs");

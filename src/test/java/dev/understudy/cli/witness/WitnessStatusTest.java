@@ -13,10 +13,8 @@ import dev.understudy.net.group.Publication;
 import dev.understudy.pair.vote.VoteStatus;
 import dev.understudy.pair.vote.Voter;
 import dev.understudy.server.control.ReplyOptions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,11 +45,6 @@ class WitnessStatusTest {
         @Override
         public ActiveServer active(String database) {
             return null;
-        }
-
-        @Override
-        public CompletableFuture<Map<String, Boolean>> askSuspicion(String member, Duration limit) {
-            return CompletableFuture.completedFuture(Map.of());
         }
 
         @Override

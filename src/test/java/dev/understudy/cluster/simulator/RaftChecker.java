@@ -61,7 +61,7 @@ final class RaftChecker {
                 yield (vote.getPreVote() ? "after term " : "term ") + vote.getCandidateTerm() + " last " + text(vote.getCandidateLastEntry());
             }
             case MESSAGE -> text(RaftClientRequestProto.parseFrom(request).getMessage().getContent());
-            case ELECTION, CLUSTER, INFO, CONFIGURATION -> "";
+            case ELECTION, CLUSTER, INFO, CONFIGURATION, HEARTBEATS, PROFILE -> "";
         };
     }
 
@@ -104,7 +104,7 @@ final class RaftChecker {
                 yield reply.getSuccess() ? "granted" : "denied";
             }
             case MESSAGE -> text(RaftClientReplyProto.parseFrom(answer).getMessage().getContent());
-            case ELECTION, CLUSTER, INFO, CONFIGURATION -> "";
+            case ELECTION, CLUSTER, INFO, CONFIGURATION, HEARTBEATS, PROFILE -> "";
         };
     }
 

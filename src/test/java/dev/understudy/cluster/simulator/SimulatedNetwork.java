@@ -212,7 +212,7 @@ final class SimulatedNetwork {
             @Override
             public void close() {
                 if (ports.remove(address, this)) {
-                    ports.values().forEach(other -> threads.execute(other.responder::disconnected));
+                    ports.values().forEach(other -> threads.execute(other.responder::leaderDisconnected));
                 }
             }
         }

@@ -10,7 +10,6 @@ import dev.understudy.pair.vote.VotedRegisters;
 import dev.understudy.pair.vote.Voter;
 import dev.understudy.pair.vote.VoterShutdown;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +18,6 @@ import org.apache.ratis.util.FileUtils;
 
 /** One of a pair's voters on the simulated network. Its directory is on tmpfs, and loses nothing when the voter stops. Used by one thread. */
 final class SimulatedVoter {
-
-    private static final byte[] SECRET = "only for the simulator".getBytes(StandardCharsets.UTF_8);
 
     final String name;
 
@@ -64,8 +61,7 @@ final class SimulatedVoter {
         if (registers == null) {
             cluster.trace.add("-- start " + name);
             host = cluster.network.new Host(name);
-            registers = VotedRegisters.open(new VoteSettings(Electorate.of(name, voters, List.of()), directory, () -> List.of(SECRET), true,
-                    new Translation(host, voters)));
+            registers = VotedRegisters.open(new VoteSettings(Electorate.of(name, voters, List.of()), directory, true, new Translation(host, voters)));
         }
     }
 

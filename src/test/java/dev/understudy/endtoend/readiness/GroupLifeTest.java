@@ -21,11 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * One pair with a witness and host names goes through each procedure. Every test leaves it healthy for the next. It needs idle cores, because the members
- * have the shipped timers, and suspect each other after 1.2 s.
- */
-@Tag("soak")
+/** One pair with a witness and host names goes through each procedure. Every test leaves it healthy for the next. */
+@Tag("long")
 class GroupLifeTest {
     private static final String[] NAMES = {"a", "b", "w", "w2"};
 

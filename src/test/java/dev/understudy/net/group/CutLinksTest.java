@@ -63,8 +63,8 @@ class CutLinksTest {
             print("cable of a pulled: suspected by b", pulled, b.awaitState("suspicion of a SILENT"));
             print("cable of a pulled: suspected by c", pulled, c.awaitState("suspicion of a SILENT"));
             print("cable of a pulled: a suspects both", pulled, a.awaitState("suspicion of b SILENT", "suspicion of c SILENT"));
-            b.awaitAnswers("a", "{b=true, c=true}");
-            a.awaitAnswers("b", "{a=true}");
+            b.awaitAnswers("a", "[b, c]");
+            a.awaitAnswers("b", "[a]");
             long plugged = network.plug(1);
             print("plugged again: a heard by b", plugged, b.awaitState("a present published"));
             print("plugged again: a hears both", plugged, a.awaitState("b present published", "c present published"));
@@ -76,8 +76,8 @@ class CutLinksTest {
     void oneBadLinkIsKnownFromADeadServer() throws Exception {
         long parted = network.part(1, 2);
         print("link of a and b cut: suspected by b", parted, b.awaitState("suspicion of a SILENT"));
-        b.awaitAnswers("a", "{b=true, c=false}");
-        a.awaitAnswers("b", "{a=true, c=false}");
+        b.awaitAnswers("a", "[b]");
+        a.awaitAnswers("b", "[a]");
         long united = network.unite(1, 2);
         print("link mended: heard by b", united, b.awaitState("a present published"));
     }

@@ -4,9 +4,10 @@ import dev.understudy.fuzz.FuzzTarget;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
-/** Reads the input as a publication, as a greeting and as the answer to one. */
+/** Reads the input as a heartbeat and as a greeting. */
 public final class GroupMessageTarget implements FuzzTarget {
     private interface Decoder<T> {
         T decode(byte[] bytes) throws IOException;
@@ -14,17 +15,14 @@ public final class GroupMessageTarget implements FuzzTarget {
 
     @Override
     public List<byte[]> seeds() {
-        Incarnation run = new Incarnation(1, 2);
-        return List.of(PublicationCodec.goodbye(), PublicationCodec.encode(Lab.publication("b", 1, "a", 2)),
-                new Greeting(Greeting.Purpose.QUESTION, "a", run, "a=192.0.2.1:6650,b=192.0.2.2:6650", "b").encode(),
-                new GreetingAnswer("b", run, true, "refusal", "profile").encode());
+        return List.of(GroupCodec.encode(new Heartbeat(1, Lab.publication("b", 1, "a", 2), Set.of("c"), false)),
+                GroupCodec.encode(new Greeting("a", 2, List.of("a=192.0.2.1:6650", "b=192.0.2.2:6650"), "b")));
     }
 
     @Override
     public boolean accepts(byte[] input) throws IOException {
-        boolean isPublication = accepts(input, bytes -> PublicationCodec.decode(bytes, 0, bytes.length).publication(), PublicationCodec::encode);
-        boolean isGreeting = accepts(input, Greeting::decode, Greeting::encode);
-        return accepts(input, GreetingAnswer::decode, GreetingAnswer::encode) || isPublication || isGreeting;
+        boolean isHeartbeat = accepts(input, GroupCodec::heartbeat, GroupCodec::encode);
+        return accepts(input, GroupCodec::greeting, GroupCodec::encode) || isHeartbeat;
     }
 
     private static <T> boolean accepts(byte[] input, Decoder<T> decoder, Function<T, byte[]> encoder) throws IOException {
@@ -34,7 +32,7 @@ public final class GroupMessageTarget implements FuzzTarget {
         } catch (IOException refused) {
             return false;
         }
-        // A publication's writer may shorten a text whose bad bytes were replaced.
+        // The writer may shorten a text whose bad bytes were replaced.
         byte[] written = encoder.apply(message);
         FuzzTarget.check(Arrays.equals(written, encoder.apply(decoder.decode(written))), "a message reads back as it was written");
         return true;

@@ -3,26 +3,18 @@ package dev.understudy.net.group;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.understudy.base.vlog.Vlog;
-import dev.understudy.net.tls.TlsContext;
-import dev.understudy.net.tls.TlsEngines;
 import dev.understudy.support.pair.Ports;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 
 /** A list of members on free ports of the loopback, and a secret. */
 final class Lab {
     static final String SECRET = "correct horse battery staple\n";
-    /** Limits that a busy machine does not reach. Polling is off, because it would hide a failure of JGroups. */
-    static final GroupTimeouts PATIENT = new GroupTimeouts(10_000, 10_000, 10_000, Integer.MAX_VALUE);
 
     final Path secret;
     final String list;
@@ -51,23 +43,7 @@ final class Lab {
     }
 
     Group open(String name) throws GroupException {
-        return Group.open(settings(name), null, () -> publication(name, 1, "", 0), PATIENT);
-    }
-
-    /** A new run of a member that answers whoever asks it, and takes no part in JGroups. */
-    AutoCloseable answerOnly(String name) throws GroupException, IOException {
-        Incarnation run = Incarnation.of(name, new SecureRandom());
-        TlsEngines tls = TlsContext.unnamed();
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        Secret known = new Secret(() -> List.of(SECRET.strip().getBytes(StandardCharsets.UTF_8)));
-        GroupPort port = new GroupPort(address(name).lastKnown(), new Handshake(known, () -> tls), PATIENT.handshakeMs(),
-                (greeting, from) -> new GreetingAnswer(name, run, false, greeting.purpose() == Greeting.Purpose.CHANNEL ? "not yet" : "", ""), timer,
-                new RepeatedWarnings());
-        port.open(null);
-        return () -> {
-            port.close();
-            timer.shutdownNow();
-        };
+        return Group.open(settings(name), () -> publication(name, 1, "", 0));
     }
 
     MemberAddress address(String name) throws GroupException {
@@ -92,6 +68,11 @@ final class Lab {
         Waiting.until("the log says" + line, () -> Files.readString(secret.resolveSibling("log")).contains(line));
     }
 
+    /** The same list, with one member reached at another port. */
+    Lab reaching(String member, int port) throws GroupException {
+        return new Lab(secret, list.replace(address(member).toString(), member + "=127.0.0.1:" + port));
+    }
+
     static void awaitPresence(GroupView group, String name, Presence presence) {
         Waiting.until(group.self() + " sees " + name + " " + presence, () -> group.member(name).presence() == presence);
     }
@@ -101,7 +82,7 @@ final class Lab {
         for (Group group : groups) {
             for (Group other : groups) {
                 Waiting.until(group.self() + " hears " + other.self(), () -> group.member(other.self()).presence() == Presence.PRESENT
-                        && group.member(other.self()).publishedMs() > 0);
+                        && group.member(other.self()).publishedMs() > 0 && !group.member(other.self()).publication().databases().isEmpty());
             }
         }
     }

@@ -91,14 +91,14 @@ final class MemberProcess implements AutoCloseable {
         return Long.parseLong(line.substring(0, line.indexOf(' ')));
     }
 
-    /** Asks the members about one of them until they give these answers. A busy machine can make an answer late, or a probe fail. */
+    /** Waits until these members miss one member, as far as this one knows. */
     void awaitAnswers(String subject, String answers) {
         Waiting.until(Duration.ofSeconds(PATIENCE_S), () -> {
             in.println("ask " + subject);
             String line;
             do {
                 line = next(List.of(answers));
-            } while (!line.contains(" answers {"));
+            } while (!line.contains(" answers ["));
             return line.endsWith(answers);
         }, () -> answers + " after\n" + String.join("\n", seen));
     }

@@ -4,7 +4,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.TreeSet;
 
 /**
  * A member in a process of its own: {@code NAME LIST SECRET}. Says what it hears, one line each; is told what to do on its standard input: {@code ask NAME}.
@@ -17,12 +17,14 @@ final class MemberProgram {
     public static void main(String[] arguments) throws Exception {
         long begun = System.nanoTime();
         String name = arguments[0];
-        Group group = Group.open(GroupSettings.of(name, arguments[1], Path.of(arguments[2])), null, () -> Lab.publication(name, 1, "a", 0));
+        Group group = Group.open(GroupSettings.of(name, arguments[1], Path.of(arguments[2])), () -> Lab.publication(name, 1, "a", 0));
         say("open after " + (System.nanoTime() - begun) / 1_000_000 + " ms");
         group.listen(new GroupListener() {
             @Override
             public void changed(Member member) {
-                say(member.name() + " " + member.presence().word() + (member.publishedMs() > 0 ? " published" : ""));
+                if (member.presence() == Presence.PRESENT) {
+                    say(member.name() + " present" + (member.publishedMs() > 0 ? " published" : ""));
+                }
             }
 
             @Override
@@ -34,8 +36,7 @@ final class MemberProgram {
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             String[] words = line.split(" ");
             switch (words[0]) {
-                case "ask" -> say("answers " + new java.util.TreeMap<>(group.askSuspicion(words[1], Duration.ofSeconds(5)).get()));
-                case "threads" -> say("threads " + Thread.activeCount());
+                case "ask" -> say("answers " + new TreeSet<>(group.missing(words[1])));
                 default -> say("what? " + line);
             }
         }

@@ -54,27 +54,13 @@ class ProcessesTest {
             long killed = a.signal("KILL");
             print("kill -9: suspected by b", killed, b.awaitState("suspicion of a CLOSED"));
             print("kill -9: suspected by c", killed, c.awaitState("suspicion of a CLOSED"));
-            b.awaitAnswers("a", "{b=true, c=true}");
+            b.awaitAnswers("a", "[b, c]");
             long begun = System.nanoTime();
             a = start("a");
             print("started again: heard by b", begun, b.awaitState("a present published"));
             print("started again: heard by c", begun, c.awaitState("a present published"));
             a.awaitState("b present published");
         }
-    }
-
-    /** On a busy machine JGroups takes seconds to admit a new run, which may be the active server by then. */
-    @Test
-    void whoIsStartedAgainAndAnswersIsNotMissedAlthoughNoViewHasIt() throws Exception {
-        a.signal("KILL");
-        b.awaitState("suspicion of a CLOSED");
-        c.awaitState("suspicion of a CLOSED");
-        try (AutoCloseable _ = lab.answerOnly("a")) {
-            b.awaitState("a present published");
-            c.awaitState("a present published");
-            b.awaitAnswers("a", "{b=false, c=false}");
-        }
-        b.awaitState("suspicion of a CLOSED");
     }
 
     @Test
@@ -91,7 +77,7 @@ class ProcessesTest {
             long stopped = a.signal("STOP");
             print("SIGSTOP: suspected by b", stopped, b.awaitState("suspicion of a SILENT"));
             print("SIGSTOP: suspected by c", stopped, c.awaitState("suspicion of a SILENT"));
-            b.awaitAnswers("a", "{b=true, c=true}");
+            b.awaitAnswers("a", "[b, c]");
             long continued = a.signal("CONT");
             print("SIGCONT: heard by b", continued, b.awaitState("a present published"));
             print("SIGCONT: heard by c", continued, c.awaitState("a present published"));

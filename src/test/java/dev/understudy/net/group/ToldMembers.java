@@ -1,9 +1,6 @@
 package dev.understudy.net.group;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * A group of which only the members are asked.
@@ -24,11 +21,6 @@ public record ToldMembers(String self, List<Member> members) implements GroupVie
     @Override
     public ActiveServer active(String database) {
         return null;
-    }
-
-    @Override
-    public CompletableFuture<Map<String, Boolean>> askSuspicion(String member, Duration limit) {
-        return CompletableFuture.completedFuture(Map.of());
     }
 
     @Override

@@ -9,19 +9,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.Pki;
+import dev.understudy.support.PortProxy;
 import dev.understudy.support.pair.Ports;
+import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,7 +61,7 @@ class CallerTest {
             }
 
             @Override
-            public void disconnected() {
+            public void leaderDisconnected() {
                 disconnected.complete(null);
             }
         });
@@ -171,6 +176,48 @@ class CallerTest {
     }
 
     @Test
+    void aSlowHandshakeServesALaterCall() throws IOException {
+        try (Port _ = open(tcp, SECRET); PortProxy proxy = new PortProxy(tcp.port());
+                Caller caller = new Caller(new Address("tcp:127.0.0.1:" + proxy.port()), directory, SECRET)) {
+            proxy.hold();
+            assertThrows(SocketTimeoutException.class, () -> caller.call(Call.APPEND, WORD));
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS).execute(proxy::release);
+            Waiting.until("a call succeeds", () -> {
+                try {
+                    return Arrays.equals(WORD, caller.call(Call.APPEND, WORD));
+                } catch (SocketTimeoutException notYet) {
+                    return false;
+                }
+            });
+            assertEquals(1, proxy.connections());
+        }
+    }
+
+    @Test
+    void aMemberThatRunsIsDialledOnceToFindThatOut() throws IOException {
+        try (Port _ = open(tcp, null); PortProxy proxy = new PortProxy(tcp.port());
+                Caller caller = new Caller(new Address("tcp:127.0.0.1:" + proxy.port()), directory, null)) {
+            assertFalse(caller.isRefused());
+            assertArrayEquals(WORD, caller.call(Call.MESSAGE, WORD));
+            assertEquals(2, proxy.connections());
+        }
+    }
+
+    @Test
+    void onlyTheEndOfALeadersConnectionIsReported() throws Exception {
+        try (Port _ = open(tcp, null); Caller leader = new Caller(tcp, directory, null); Socket other = new Socket()) {
+            other.connect(tcp.socket());
+            other.getOutputStream().write(new byte[] {'U', 1, 0, 0, 0, 0, 0, 0, 'M', 0, 0, 0, 0});
+            other.shutdownOutput();
+            other.getInputStream().readAllBytes();
+            assertArrayEquals(WORD, leader.call(Call.APPEND, WORD));
+            assertFalse(disconnected.isDone());
+            leader.closeIdle();
+            disconnected.get();
+        }
+    }
+
+    @Test
     void theFirstCallAfterARestartSucceeds() throws IOException {
         try (Caller caller = new Caller(tcp, directory, null)) {
             for (int start = 0; start < 2; start++) {
@@ -189,7 +236,6 @@ class CallerTest {
             wrong.connect(tcp.socket());
             wrong.getOutputStream().write(new byte[] {'U', 1, 0, 0, 0, 0, 0, 0, 'A', -1, -1, -1, -1});
             assertEquals(8, wrong.getInputStream().readAllBytes().length);
-            disconnected.get();
             assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
         }
     }

@@ -60,7 +60,7 @@ class RestoredVoterTest {
                     .anyMatch(voter -> String.valueOf(trio.get(voter).voter().member().obstacle()).contains("an election needs all voters")));
             trio.open("a");
             assertEquals(register(2), trio.read("c", "nb"));
-            Path log = trio.settings("b", Trio.SECRET).logDirectory();
+            Path log = trio.settings("b").logDirectory();
             Waiting.until("b is proven", () -> Files.readString(log.resolve("birthmark")).equals(new LocalDisk().birthmark(log.resolve("synced"))));
             trio.close("a");
             trio.close("b");

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Data servers and witnesses in a world of which a seed decides: processes end, stand still and come back, links are cut. Each data server has a
@@ -26,7 +28,6 @@ final class SuccessionStory {
     private static final int LOOK_EVERY_MS = 100;
     private static final int HEAR_EVERY_MS = 250;
     private static final int PROPOSE_EVERY_MS = 500;
-    private static final int PROBE_LIMIT_MS = 700;
 
     final Random random;
     final Map<String, Member> members = new HashMap<>();
@@ -56,8 +57,6 @@ final class SuccessionStory {
         int life;
         SuccessionView.State state = SuccessionView.State.READY;
         Register known = Register.NONE;
-        /** Whom it has seen since it started; the others it asks when it is asked about them. */
-        final TreeSet<String> met = new TreeSet<>();
         private long stoppedMs;
         /** When it last had no serving active server within reach. */
         private long missedMs;
@@ -83,7 +82,6 @@ final class SuccessionStory {
         }
         for (Member member : all()) {
             voters.forEach(other -> member.seen.put(other.name(), SuccessionView.Active.PRESENT));
-            voters.forEach(other -> member.met.add(other.name()));
             begin(member, pauseMs);
             after(random.nextInt(LOOK_EVERY_MS), () -> look(member, pauseMs));
             after(random.nextInt(HEAR_EVERY_MS), () -> lead(member));
@@ -162,7 +160,7 @@ final class SuccessionStory {
                     from.noticing.put(to.name, number);
                     after(switch (truth) {
                         case GONE -> between(5, 100);
-                        case SILENT -> between(1_200, 2_300);
+                        case SILENT -> between(1_500, 2_300);
                         case PRESENT, RESIGNED, UNFIT -> between(50, 1_500);
                     }, () -> {
                         if (from.noticing.get(to.name) == number && from.runs()) {
@@ -176,9 +174,6 @@ final class SuccessionStory {
 
     private void notice(Member from, Member to) {
         from.seen.put(to.name, truth(from, to));
-        if (reaches(from, to)) {
-            from.met.add(to.name);
-        }
     }
 
     // ---- what befalls a member ----
@@ -196,7 +191,8 @@ final class SuccessionStory {
         member.isStopped = false;
         member.state = SuccessionView.State.READY;
         member.promotion++;
-        member.met.clear();
+        // It misses no member until its failure detector says so.
+        member.seen.replaceAll((_, _) -> SuccessionView.Active.PRESENT);
         begin(member, pauseMs);
         int life = member.life;
         after(between(100, 2_000), () -> resume(member, life));
@@ -312,8 +308,11 @@ final class SuccessionStory {
         String active = member.known.epoch().active().name();
         List<Candidate> others = all().stream().filter(other -> other != member && other.hasData && !other.name.equals(active)
                 && member.seen.get(other.name) == SuccessionView.Active.PRESENT && other.state != SuccessionView.State.ACTIVE).map(this::candidate).toList();
+        Set<String> missing = all().stream().filter(other -> reaches(member, other) && member.seen.get(other.name) == SuccessionView.Active.PRESENT)
+                .filter(other -> other.seen.getOrDefault(active, SuccessionView.Active.PRESENT) != SuccessionView.Active.PRESENT)
+                .map(other -> other.name).collect(Collectors.toSet());
         boolean isComplete = member.seen.values().stream().allMatch(SuccessionView.Active.PRESENT::equals);
-        return new SuccessionView(candidate(member), member.state, member.known, sightOf(member, members.get(active)), others, isComplete);
+        return new SuccessionView(candidate(member), member.state, member.known, sightOf(member, members.get(active)), missing, others, isComplete);
     }
 
     private Candidate candidate(Member member) {
@@ -332,7 +331,6 @@ final class SuccessionStory {
     private void carryOut(Member member, List<Step> steps) {
         for (Step step : steps) {
             switch (step) {
-                case Step.Ask(long question, ServerId active) -> ask(member, question, members.get(active.name()));
                 case Step.Promote(String reason) -> {
                     say(member.name + " asks to be active: " + reason);
                     member.state = SuccessionView.State.PROMOTING;
@@ -352,29 +350,5 @@ final class SuccessionStory {
                 case Step.Say(String text) -> say(member.name + ": " + text);
             }
         }
-    }
-
-    private void ask(Member member, long question, Member subject) {
-        Map<String, Boolean> answers = new HashMap<>();
-        int longest = 0;
-        for (Member other : all()) {
-            if (other != subject) {
-                SuccessionView.Active truth = truth(other, subject);
-                boolean knows = other.met.contains(subject.name) && other.seen.get(subject.name) != SuccessionView.Active.PRESENT;
-                int takes = reaches(member, other) ? between(5, 80) + (!knows && truth == SuccessionView.Active.SILENT ? PROBE_LIMIT_MS : 0)
-                        : (int) Succession.ANSWER_LIMIT_MS;
-                longest = Math.max(longest, takes);
-                if (takes < Succession.ANSWER_LIMIT_MS) {
-                    answers.put(other.name, knows ? other.seen.get(subject.name) != SuccessionView.Active.PRESENT : truth != SuccessionView.Active.PRESENT);
-                }
-            }
-        }
-        int life = member.life;
-        after(longest, () -> {
-            if (member.runs() && member.life == life) {
-                member.succession.answered(question, answers, nowMs);
-                carryOut(member, member.succession.look(sight(member), nowMs));
-            }
-        });
     }
 }

@@ -1,5 +1,8 @@
 package dev.understudy.pair.vote;
 
+import dev.understudy.net.rpc.Address;
+import dev.understudy.net.rpc.SecretKeys;
+import dev.understudy.net.rpc.SharedNetwork;
 import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.serve.role.Register;
 import dev.understudy.support.pair.Ports;
@@ -30,6 +33,7 @@ final class Trio implements AutoCloseable {
     private final Path directory;
     private final List<Voter> voters;
     private final Map<String, VotedRegisters> open = new TreeMap<>();
+    private final Map<String, SharedNetwork> networks = new TreeMap<>();
 
     Trio(Path directory) {
         this.directory = directory;
@@ -39,22 +43,33 @@ final class Trio implements AutoCloseable {
         }
     }
 
-    /** The same addresses again. */
-    Trio(Path directory, Trio other) {
-        this.directory = directory;
-        this.voters = other.voters;
-    }
-
     List<Voter> voters() {
         return voters;
     }
 
-    VoteSettings settings(String name, byte[] secret) {
-        return new VoteSettings(Electorate.of(name, voters, List.of()), directory.resolve(name), () -> List.of(secret), true);
+    /** Opens the voter's port, which stays open until the voter is closed. */
+    VoteSettings settings(String name) {
+        int port = voters.stream().filter(voter -> voter.name().equals(name)).findFirst().orElseThrow().port();
+        return new VoteSettings(Electorate.of(name, voters, List.of()), directory.resolve(name), true, network(name, port, SECRET));
+    }
+
+    private SharedNetwork network(String name, int port, byte[] secret) {
+        return networks.computeIfAbsent(name, _ -> {
+            SharedNetwork network = new SharedNetwork(new Address("tcp:127.0.0.1:" + port), SecretKeys.of(() -> List.of(secret), "group"), (_, _, bytes) -> bytes);
+            network.open();
+            // As when the members of a group greet each other.
+            networks.values().forEach(other -> other.link(new Address("tcp:127.0.0.1:" + port)).hurry());
+            return network;
+        });
+    }
+
+    /** Gives each voter another port. Call while all are closed. */
+    void move() {
+        voters.replaceAll(voter -> new Voter(voter.name(), voter.host(), Ports.free()));
     }
 
     void open(String name) throws IOException {
-        open.put(name, VotedRegisters.open(settings(name, SECRET)));
+        open.put(name, VotedRegisters.open(settings(name)));
     }
 
     /** Returns when every voter has a log. Two voters can decide before that, and the third, if closed then, counts as having lost its log. */
@@ -75,11 +90,12 @@ final class Trio implements AutoCloseable {
         List<Voter> members = new ArrayList<>(reachable);
         members.add(new Voter("stranger", "127.0.0.1", 1));
         Electorate electorate = Electorate.of("stranger", members, List.of("a", "b", "c"));
-        return VotedRegisters.open(new VoteSettings(electorate, directory.resolve("stranger"), () -> List.of(secret), true));
+        return VotedRegisters.open(new VoteSettings(electorate, directory.resolve("stranger"), true, network("stranger", Ports.free(), secret)));
     }
 
     void close(String name) {
         open.remove(name).closeCompletely();
+        networks.remove(name).close();
     }
 
     VotedRegisters get(String name) {
@@ -167,5 +183,6 @@ final class Trio implements AutoCloseable {
             open.values().stream().map(registers -> CompletableFuture.runAsync(registers::closeCompletely, threads)).toList().forEach(CompletableFuture::join);
         }
         open.clear();
+        networks.values().forEach(SharedNetwork::close);
     }
 }

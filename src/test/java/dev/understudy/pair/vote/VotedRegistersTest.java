@@ -2,7 +2,6 @@ package dev.understudy.pair.vote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cluster.raft.EmptyMember;
 import dev.understudy.cluster.raft.MemberClient;
@@ -14,7 +13,6 @@ import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.role.VoterTrouble;
 import dev.understudy.store.disk.Quarantine;
 import dev.understudy.support.pair.Waiting;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -142,7 +140,7 @@ class VotedRegistersTest {
             trio.openAll();
             trio.propose("a", "nb", first("a"));
             List.of("a", "b", "c").forEach(trio::close);
-            Trio.wipe(trio.settings("b", new byte[32]).logDirectory());
+            Trio.wipe(trio.settings("b").logDirectory());
             trio.open("b");
             assertEquals(VoteStatus.State.JOINING, trio.get("b").status().state());
             assertEquals("if this persists, run: understudy check", trio.get("b").trouble().remedy().toString());
@@ -152,8 +150,8 @@ class VotedRegistersTest {
     @Test
     void theLastFounderStaysAVoterAlthoughTheOthersHaveBegun() throws Exception {
         try (Trio trio = new Trio(directory)) {
-            VoteSettings last = trio.settings("c", Trio.SECRET);
-            MemberSettings empty = last.member(last.credentials(), false, false);
+            VoteSettings last = trio.settings("c");
+            MemberSettings empty = last.member(false, false);
             try (EmptyMember standIn = new EmptyMember(empty); MemberClient others = new MemberClient(empty)) {
                 trio.open("a");
                 trio.open("b");
@@ -190,8 +188,8 @@ class VotedRegistersTest {
         List<EmptyMember> standIns = new ArrayList<>();
         try {
             for (String name : empty) {
-                VoteSettings settings = trio.settings(name, Trio.SECRET);
-                standIns.add(new EmptyMember(settings.member(settings.credentials(), false, false)));
+                VoteSettings settings = trio.settings(name);
+                standIns.add(new EmptyMember(settings.member(false, false)));
             }
             action.run();
         } finally {
@@ -206,8 +204,8 @@ class VotedRegistersTest {
             Waiting.until("all vote", () -> Stream.of("a", "b", "c").allMatch(name -> trio.get(name).trouble() == null));
             trio.close("c");
             Trio.wipe(directory.resolve("c"));
-            VoteSettings wiped = trio.settings("c", Trio.SECRET);
-            try (MemberClient others = new MemberClient(wiped.member(wiped.credentials(), false, false))) {
+            VoteSettings wiped = trio.settings("c");
+            try (MemberClient others = new MemberClient(wiped.member(false, false))) {
                 Waiting.until("c is removed", () -> new VoterJoining(wiped, others).findWay(_ -> false) == VoterJoining.Way.RETURN);
             }
             VoterTrouble expected = new VoterTrouble("c has not joined the voters yet", Remedy.of("if this persists, run", "understudy", "check"));
@@ -225,7 +223,7 @@ class VotedRegistersTest {
             trio.propose("a", "nb", one);
             Waiting.until("b has the register", () -> trio.get("b").status().registers().containsKey("nb"));
             trio.close("b");
-            Path current = trio.settings("b", Trio.SECRET).logDirectory().resolve("current");
+            Path current = trio.settings("b").logDirectory().resolve("current");
             try (Stream<Path> files = Files.list(current)) {
                 Files.writeString(files.filter(file -> file.getFileName().toString().startsWith("log_")).findFirst().orElseThrow(), "damaged");
             }
@@ -312,12 +310,19 @@ class VotedRegistersTest {
         }
     }
 
+    /** The logs of release 1.1.0 name other ports than {@code --group} does. */
     @Test
-    void anAddressThatIsTakenIsNamed() throws Exception {
-        try (Trio trio = new Trio(directory); Trio second = new Trio(directory.resolve("second"), trio)) {
-            trio.open("a");
-            IOException refused = org.junit.jupiter.api.Assertions.assertThrows(IOException.class, () -> second.open("a"));
-            assertTrue(refused.getMessage().contains("in use"), refused.toString());
+    void votersFindEachOtherByNameWhateverPortsTheirLogsHave() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(first("a"), trio.propose("a", "nb", first("a")));
+            List.of("a", "b", "c").forEach(trio::close);
+            trio.move();
+            Trio.wipe(directory.resolve("c"));
+            trio.openAll();
+            Waiting.until("c has the register", () -> trio.get("c").status().registers().containsKey("nb"));
+            trio.close("a");
+            assertEquals(after(first("a")), trio.propose("c", "nb", after(first("a"))));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.understudy.serve.readiness;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,6 +11,8 @@ import dev.understudy.net.group.Health;
 import dev.understudy.net.tls.Tls;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.serve.health.Finding;
+import dev.understudy.serve.health.FindingCode;
+import dev.understudy.serve.role.Remedy;
 import dev.understudy.support.Certificates;
 import dev.understudy.support.Program;
 import dev.understudy.support.pair.Waiting;
@@ -21,9 +24,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +53,7 @@ class ReadinessTest {
     @Test
     void aProbeThatHangsDegradesUntilItPasses() {
         CompletableFuture<Profile> answer = new CompletableFuture<>();
-        try (ReadinessWatch watch = watch(Probe.ofPeer("D", "b", answer::join))) {
+        try (ReadinessWatch watch = watch(Probe.ofPeer("D", "b", _ -> answer.join()))) {
             watch.start();
             assertEquals(Health.DEGRADED, Finding.worst(watch.findings("D")));
             assertEquals(List.of(), watch.findings("E"));
@@ -56,9 +64,57 @@ class ReadinessTest {
     }
 
     @Test
+    void aSlowProbeIsNeitherInterruptedNorRepeated() {
+        CountDownLatch answer = new CountDownLatch(1);
+        AtomicInteger attempts = new AtomicInteger();
+        Probe slow = Probe.local("D", FindingCode.DISK_PROBE, "", Remedy.of("wait"), () -> {
+            attempts.incrementAndGet();
+            assertDoesNotThrow(() -> answer.await());
+        });
+        try (ReadinessWatch watch = watch(slow)) {
+            watch.runAll();
+            watch.runAll();
+            assertTrue(reasons(watch, "D").getFirst().contains("got no answer"), reasons(watch, "D")::toString);
+            answer.countDown();
+            Waiting.until("the late result counts", () -> watch.findings("D").isEmpty());
+            assertEquals(1, attempts.get());
+        }
+    }
+
+    @Test
+    void newConnectionsAreTestedWhenTheCredentialsChangeAndOnRequest() {
+        AtomicReference<String> secret = new AtomicReference<>("right");
+        AtomicInteger connections = new AtomicInteger();
+        Probe probe = Probe.ofPeer("D", "b", tests -> {
+            tests.run("b:7800", "", () -> {
+                connections.incrementAndGet();
+                if (!secret.get().equals("right")) {
+                    throw new IOException("another secret");
+                }
+            });
+            return null;
+        });
+        record Keyed(List<Probe> probes, SortedMap<String, String> settings, List<Finding> warnings, Supplier<String> key) implements ReadinessWatch.Plan {
+            @Override
+            public Object credentials() {
+                return key.get();
+            }
+        }
+        try (ReadinessWatch watch = new ReadinessWatch(new Keyed(List.of(probe), new TreeMap<>(), List.of(), secret::get))) {
+            watch.start();
+            Waiting.until("the probe passes", () -> watch.findings("D").isEmpty());
+            assertEquals(Optional.empty(), watch.testConnections());
+            assertEquals(2, connections.get());
+            secret.set("wrong");
+            Waiting.until("the change is noticed", () -> reasons(watch, "D").equals(List.of("another secret")));
+            assertEquals(Optional.of("another secret"), watch.testConnections());
+        }
+    }
+
+    @Test
     void aSuccessorWithoutSpaceDegradesItsPartnerWithoutAnEcho() {
         try (ReadinessWatch b = watch(HostProbes.disk("D", directory, () -> Long.MAX_VALUE / 2));
-                ReadinessWatch a = watch(Probe.ofPeer("D", "b", () -> Profile.decode(b.profile("D").encode())))) {
+                ReadinessWatch a = watch(Probe.ofPeer("D", "b", _ -> Profile.decode(b.profile("D").encode())))) {
             b.runAll();
             a.runAll();
             assertTrue(reasons(a, "D").getFirst().startsWith("b reports: " + directory + " has less than"), reasons(a, "D")::toString);
@@ -68,8 +124,8 @@ class ReadinessTest {
 
     @Test
     void anotherFailoverModeDegradesAndAnotherVersionFailsOnlyTheCheck() {
-        try (ReadinessWatch watch = watch(Probe.ofPeer("D", "b", () -> Profile.decode("{\"--failover\":\"manual\"}")),
-                Probe.ofPeer("E", "c", () -> Profile.decode("n")))) {
+        try (ReadinessWatch watch = watch(Probe.ofPeer("D", "b", _ -> Profile.decode("{\"--failover\":\"manual\"}")),
+                Probe.ofPeer("E", "c", _ -> Profile.decode("n")))) {
             String report = new CheckReport(watch, Map::of).reply(false);
             assertEquals(List.of("--failover is vote here, and manual on b"), reasons(watch, Probe.ALL));
             assertTrue(report.startsWith("degraded\n") && report.contains("and unknown on c"), report);

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.net.tls.Tls;
+import dev.understudy.net.tls.TlsChannel;
+import dev.understudy.net.tls.TlsErrors;
 import dev.understudy.net.tls.TlsSettings;
 import dev.understudy.support.Pki;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,13 +51,18 @@ class RevocationListsTest {
     private String refusal(String name) throws IOException {
         Tls client = new Tls(Runnable::run);
         client.configure(TlsSettings.of(directory.resolve(name + ".key"), directory.resolve(name + ".pem"), new TlsSettings.TrustAnyone()));
-        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress()); ExecutorService thread = Executors.newSingleThreadExecutor();
-                Socket dialled = new Socket(port.getInetAddress(), port.getLocalPort()); Socket accepted = port.accept()) {
-            thread.submit(() -> client.engines().handshake(dialled, "127.0.0.1"));
-            tls.engines().handshake(accepted, null);
+        try (ServerSocketChannel port = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                ExecutorService thread = Executors.newSingleThreadExecutor();
+                TlsChannel dialled = new TlsChannel(SocketChannel.open(port.getLocalAddress()), client.engines().connect("127.0.0.1"));
+                TlsChannel accepted = new TlsChannel(port.accept(), tls.engines().accept("127.0.0.1"))) {
+            thread.submit(() -> {
+                dialled.handshake();
+                return null;
+            });
+            accepted.handshake();
             return null;
         } catch (SSLException refused) {
-            return refused.getMessage();
+            return TlsErrors.text(refused);
         }
     }
 

@@ -2,23 +2,25 @@ package dev.understudy.net.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.understudy.net.group.PublicationCodec.Kind;
-import dev.understudy.net.group.PublicationCodec.Told;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Publications as bytes: the same on arrival, never larger than they may be, and nothing but an IOException for anything else. */
-class PublicationCodecTest {
+/** Heartbeats as bytes: the same on arrival, never larger than they may be, and nothing but an IOException for anything else. */
+class GroupCodecTest {
     @Test
     void whatIsPublishedArrives() throws IOException {
-        Publication publication = Lab.publication("a", Long.MAX_VALUE, "a", 1L << 40);
-        assertEquals(new Told(Kind.PUBLICATION, publication), decode(PublicationCodec.encode(publication)));
-        assertEquals(new Told(Kind.GOODBYE, Publication.NONE), decode(PublicationCodec.goodbye()));
-        assertEquals(new Told(Kind.PUBLICATION, Publication.NONE), decode(PublicationCodec.encode(Publication.NONE)));
+        for (Heartbeat heartbeat : List.of(new Heartbeat(-1, Lab.publication("a", Long.MAX_VALUE, "a", 1L << 40), Set.of("b", "c"), false),
+                new Heartbeat(2, Publication.NONE, Set.of(), true))) {
+            assertEquals(heartbeat, decode(GroupCodec.encode(heartbeat)));
+        }
+        Greeting greeting = new Greeting("a", 7, List.of("a=h:1", "b=h:2"), "b");
+        assertEquals(greeting, GroupCodec.greeting(GroupCodec.encode(greeting)));
     }
 
     @Test
@@ -27,8 +29,7 @@ class PublicationCodecTest {
         DatabaseReport report = new DatabaseReport(text, DatabaseReport.Role.BACKUP, text, 1, text, 1, 1, false, text, Health.BROKEN, text, 1, text,
                 text, true);
         Publication large = new Publication(Collections.nCopies(100, text), text, Collections.nCopies(1_000, report));
-        byte[] bytes = PublicationCodec.encode(large);
-        assertTrue(bytes.length < JGroupsChannel.MESSAGE_LIMIT_BYTES, bytes.length + " bytes");
+        byte[] bytes = encode(large);
         Publication arrived = decode(bytes).publication();
         assertEquals(Publication.DATABASES_LIMIT, arrived.databases().size());
         assertEquals(Publication.REMOTES_LIMIT, arrived.remotes().size());
@@ -37,7 +38,7 @@ class PublicationCodecTest {
 
     @Test
     void aTruncatedMessageIsRefused() throws IOException {
-        byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
+        byte[] whole = encode(Lab.publication("b", 1, "a", 1));
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(whole, length);
             assertThrows(IOException.class, () -> decode(cut), "cut to " + length);
@@ -47,7 +48,7 @@ class PublicationCodecTest {
     /** Messages have no checksum, so damage to a value goes unnoticed. It must not cause an unchecked exception or an unusable publication. */
     @Test
     void aDamagedByteIsRefusedOrGivesAPublicationThatCanBeSent() throws IOException {
-        byte[] whole = PublicationCodec.encode(Lab.publication("b", 1, "a", 1));
+        byte[] whole = encode(Lab.publication("b", 1, "a", 1));
         for (int offset = 0; offset < whole.length; offset++) {
             for (int value = 0; value <= 0xff; value++) {
                 byte[] damaged = whole.clone();
@@ -58,28 +59,24 @@ class PublicationCodecTest {
                 } catch (IOException refused) {
                     continue;
                 }
-                assertEquals(accepted, decode(PublicationCodec.encode(accepted)).publication(), "byte " + offset + " set to " + value);
+                assertEquals(accepted, decode(encode(accepted)).publication(), "byte " + offset + " set to " + value);
             }
         }
     }
 
     @Test
     void aFieldOutOfRangeIsRefusedWithItsValue() {
-        assertEquals("the message has version 2, but this server supports only version 1", refusal(new byte[] {2, 0}));
-        assertEquals("the message contains the unknown type code 2", refusal(new byte[] {1, 2}));
-        assertEquals("the message has 255 entries, but the limit is " + Publication.REMOTES_LIMIT, refusal(new byte[] {1, 0, -1}));
-        assertEquals("a string of 65535 bytes in the message is too long", refusal(new byte[] {1, 0, 1, -1, -1}));
-        assertEquals("the message has 255 entries, but the limit is " + Publication.DATABASES_LIMIT, refusal(new byte[] {1, 0, 0, 0, 0, -1}));
+        assertEquals("the message has 255 entries, but the limit is " + Publication.REMOTES_LIMIT, refusal(-1));
+        assertEquals("a string of 65535 bytes in the message is too long", refusal(1, -1, -1));
+        assertEquals("the message has 255 entries, but the limit is " + Publication.DATABASES_LIMIT, refusal(0, 0, 0, -1));
+        assertEquals("the message contains the unknown type code 9", refusal(0, 0, 0, 1, 0, 0, 9));
     }
 
-    private static String refusal(byte[] message) {
-        return assertThrows(IOException.class, () -> decode(message)).getMessage();
-    }
-
-    @Test
-    void aGreetingThatIsSomethingElseIsRefused() {
-        assertThrows(IOException.class, () -> Greeting.decode(new byte[] {1, 2, 3}));
-        assertThrows(IOException.class, () -> Greeting.decode(new byte[64]));
+    /** @param rest the bytes after the run */
+    private static String refusal(int... rest) {
+        ByteBuffer message = ByteBuffer.allocate(Long.BYTES + rest.length).putLong(1);
+        IntStream.of(rest).forEach(value -> message.put((byte) value));
+        return assertThrows(IOException.class, () -> decode(message.array())).getMessage().replace("; run the same release on all members", "");
     }
 
     @Test
@@ -103,7 +100,11 @@ class PublicationCodecTest {
         assertEquals(message, assertThrows(GroupException.class, () -> MemberAddress.parse(list)).getMessage());
     }
 
-    private static Told decode(byte[] bytes) throws IOException {
-        return PublicationCodec.decode(bytes, 0, bytes.length);
+    private static byte[] encode(Publication publication) {
+        return GroupCodec.encode(new Heartbeat(1, publication, Set.of("c"), false));
+    }
+
+    private static Heartbeat decode(byte[] bytes) throws IOException {
+        return GroupCodec.heartbeat(bytes);
     }
 }

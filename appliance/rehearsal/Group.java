@@ -16,7 +16,7 @@ final class Group {
     private static final int END_PORT = 32_768;
 
     /** The next port to try. None is given twice, and builds that run side by side begin at different places. */
-    private static int next = ThreadLocalRandom.current().nextInt(FIRST_PORT, END_PORT - 2 * PORT_SEARCH_LIMIT);
+    private static int next = ThreadLocalRandom.current().nextInt(FIRST_PORT, END_PORT - PORT_SEARCH_LIMIT);
 
     private final String members;
     private final Path secret;
@@ -25,26 +25,23 @@ final class Group {
     Group(Stage stage, String... names) throws IOException {
         StringJoiner list = new StringJoiner(",");
         for (String name : names) {
-            list.add(name + "=127.0.0.1:" + freePorts());
+            list.add(name + "=127.0.0.1:" + freePort());
         }
         members = list.toString();
         secret = Files.writeString(stage.resolve("secret"), "known to the whole company");
         Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
     }
 
-    /** The first of two neighbouring ports that are free now: a voter needs both. */
-    static synchronized int freePorts() throws IOException {
+    static synchronized int freePort() throws IOException {
         for (int attempt = 0; attempt < PORT_SEARCH_LIMIT; attempt++) {
-            int port = next;
-            next += 2;
-            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-                    ServerSocket _ = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
+            int port = next++;
+            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return port;
             } catch (IOException taken) {
                 // Look further.
             }
         }
-        throw new IOException("no two neighbouring ports are free");
+        throw new IOException("no port is free");
     }
 
     List<String> options(String name) {

@@ -111,7 +111,7 @@ public final class Rehearsal {
             for (Daemon server : List.of(member, other)) {
                 List<String> arguments = new ArrayList<>(group.options(server.name()));
                 arguments.addAll(List.of(writeDatabase(server.name() + ".db").toString(), "--remote=punix:" + server.socket(),
-                        "--remote=ptcp:" + Group.freePorts() + ":127.0.0.1", "--failover=vote", "--sync-from=group"));
+                        "--remote=ptcp:" + Group.freePort() + ":127.0.0.1", "--failover=vote", "--sync-from=group"));
                 server.start("ovsdb-server", arguments);
             }
             changePlaces(member, other);
@@ -125,15 +125,15 @@ public final class Rehearsal {
     private void cluster() throws Exception {
         try (Daemon founder = new Daemon(stage, "cluster", stage.list("cluster")); Daemon joiner = new Daemon(stage, "joiner", null)) {
             Path schema = Files.writeString(stage.resolve("ensemble.ovsschema"), Files.readString(stage.schema()).replaceFirst("Theatre", "Ensemble"));
-            String address = "tcp:127.0.0.1:" + Group.freePorts();
+            String address = "tcp:127.0.0.1:" + Group.freePort();
             for (Daemon server : List.of(founder, joiner)) {
                 String file = stage.resolve(server.name() + ".db").toString();
                 if (server == founder) {
                     stage.run(null, "ovsdb-tool", "create-cluster", file, schema.toString(), address);
                 } else {
-                    stage.run(null, "ovsdb-tool", "join-cluster", file, "Ensemble", "tcp:127.0.0.1:" + Group.freePorts(), address);
+                    stage.run(null, "ovsdb-tool", "join-cluster", file, "Ensemble", "tcp:127.0.0.1:" + Group.freePort(), address);
                 }
-                server.start("ovsdb-server", List.of(file, "--remote=punix:" + server.socket(), "--remote=ptcp:" + Group.freePorts() + ":127.0.0.1"));
+                server.start("ovsdb-server", List.of(file, "--remote=punix:" + server.socket(), "--remote=ptcp:" + Group.freePort() + ":127.0.0.1"));
             }
             writeThrough(founder, joiner);
             founder.exit();

@@ -45,7 +45,7 @@ final class NextSteps {
                 "  understudy setup INSTANCE --schema=FILE --listen=PORT --server-name=NAME --group=" + members
                         + " --group-secret=" + FilePaths.shellWord(secret) + tls,
                 "On a witness:",
-                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + FilePaths.shellWord(secret) + tls,
+                "  understudy setup " + instance + " --witness --server-name=NAME --group=" + members + " --group-secret=" + FilePaths.shellWord(secret),
                 "On the first start, no server becomes active until all members are running."));
     }
 

@@ -1,16 +1,17 @@
 package dev.understudy.cluster.host;
 
+import dev.understudy.base.timer.IdleTimer;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberSupervisor;
 import dev.understudy.serve.forward.SharedLocks;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.transact.DatabaseOwner;
+import dev.understudy.store.disk.DiskWatch;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -29,6 +30,7 @@ final class ClusterAvailability implements AutoCloseable {
     /** How often a server that has just started asks a leader how far it has come. */
     private static final int ASK_PERIOD_MS = 20;
     private static final int LOOK_PERIOD_MS = 100;
+    private static final int IDLE_LOOK_PERIOD_MS = 500;
     /** How long the writes that waited for a new leader have the processors before this looks. */
     private static final int WRITES_FIRST_MS = 20;
     /** For how long there may be no leader before clients are told so. */
@@ -59,7 +61,7 @@ final class ClusterAvailability implements AutoCloseable {
     private final ClusterRoleHistory history = new ClusterRoleHistory();
     /** The term in which somebody led last, and who. */
     private volatile Epoch epoch = Epoch.NONE;
-    private ScheduledFuture<?> looking;
+    private final IdleTimer looks;
 
     ClusterAvailability(ClusterIdentity self, ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, BooleanSupplier hasJoined,
             SharedLocks locks, ElectionTimer electionTimer, DatabaseOwner owner, ScheduledExecutorService timer) {
@@ -73,11 +75,13 @@ final class ClusterAvailability implements AutoCloseable {
         this.owner = owner;
         this.timer = timer;
         this.ledAtMs = writer.nowMs();
+        this.looks = new IdleTimer(IdleTimer.Scheduler.of(timer), LOOK_PERIOD_MS, IDLE_LOOK_PERIOD_MS, _ -> look());
     }
 
     /** Begins to look; waits a little if this server is a member. */
     void start() {
-        looking = timer.scheduleWithFixedDelay(this::look, ASK_PERIOD_MS, LOOK_PERIOD_MS, TimeUnit.MILLISECONDS);
+        looks.start();
+        schedule(this::look, ASK_PERIOD_MS);
         look();
         if (supervisor.member() != null) {
             available.copy().completeOnTimeout(null, START_LIMIT_MS, TimeUnit.MILLISECONDS).join();
@@ -131,6 +135,7 @@ final class ClusterAvailability implements AutoCloseable {
 
     /** Looks soon, on the timer's thread. If clients are being served, their writes go first. */
     void lookSoon() {
+        looks.stir();
         schedule(this::look, connected ? WRITES_FIRST_MS : 0);
     }
 
@@ -140,6 +145,9 @@ final class ClusterAvailability implements AutoCloseable {
         String leader = member == null ? null : member.leader();
         long now = writer.nowMs();
         lagEntries = member == null ? 0 : member.lagEntries();
+        if (leader == null || !connected || member.hasUndelivered() || DiskWatch.isSlow(null)) {
+            looks.stir();
+        }
         if (leader != null) {
             ledAtMs = now;
             epoch = new Epoch(member.term(), ClusterOverview.name(leader));
@@ -226,6 +234,7 @@ final class ClusterAvailability implements AutoCloseable {
     /** This server's copy has come to an entry of the log. Clients that get no data are told soon, and of several entries at once. */
     void passed(long entry) {
         index = entry;
+        looks.stir();
         lacksContents = false;
         if (isTelling.compareAndSet(false, true)) {
             schedule(() -> {
@@ -237,8 +246,6 @@ final class ClusterAvailability implements AutoCloseable {
 
     @Override
     public void close() {
-        if (looking != null) {
-            looking.cancel(false);
-        }
+        looks.close();
     }
 }

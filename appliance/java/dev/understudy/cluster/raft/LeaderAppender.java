@@ -67,6 +67,8 @@ final class LeaderAppender extends LogAppenderBase {
     private final Snapshots snapshots;
     private final Runnable checkSnapshot;
     private final String id;
+    /** No client waits for a commit at a voter that follows, so it learns of one with the next heartbeat. */
+    private final boolean reportsCommits;
     private final AtomicLong calls = new AtomicLong();
     private volatile Thread thread;
     private volatile boolean isStopped;
@@ -95,6 +97,7 @@ final class LeaderAppender extends LogAppenderBase {
         this.snapshots = member.snapshots();
         this.checkSnapshot = member::checkSnapshot;
         this.id = follower.getId().toString();
+        this.reportsCommits = member.settings().kind() == LogKind.DATABASE;
     }
 
     @Override
@@ -216,7 +219,7 @@ final class LeaderAppender extends LogAppenderBase {
             append(entries());
         } else if (lingerNs > 0) {
             LockSupport.parkNanos(lingerNs);
-        } else if (!answers || log.getLastCommittedIndex() > told || getHeartbeatWaitTimeMs() <= 0) {
+        } else if (!answers || reportsCommits && log.getLastCommittedIndex() > told || getHeartbeatWaitTimeMs() <= 0) {
             append(List.of());
         } else {
             catchUps.setBehind(this, false);
@@ -300,7 +303,7 @@ final class LeaderAppender extends LogAppenderBase {
 
     /** The member has the log on its disk, up to an entry. */
     private void appended(LogEntryProto last) {
-        boolean mayWait = last.hasStateMachineLogEntry() && !transport.isHurried(getFollowerId());
+        boolean mayWait = reportsCommits && last.hasStateMachineLogEntry() && !transport.isHurried(getFollowerId());
         if (mayWait) {
             lingersUntilNs = System.nanoTime() + LINGER_NS;
         }
@@ -425,7 +428,7 @@ final class LeaderAppender extends LogAppenderBase {
     /** Has both sides hear of each other while the appender waits: for a slow network, a slow disk or a compaction. */
     private void beat() {
         while (isRunning()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_LOOK_MS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.max(HEARTBEAT_LOOK_MS, getHeartbeatWaitTimeMs())));
             if (needsBeats && getHeartbeatWaitTimeMs() <= 0) {
                 try {
                     getFollower().updateLastRpcSendTime(true);

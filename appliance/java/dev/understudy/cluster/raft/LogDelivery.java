@@ -22,6 +22,9 @@ final class LogDelivery {
     private static final int HERE_LIMIT_ENTRIES = 4;
     private static final int HERE_LIMIT_BYTES = 8 << 10;
 
+    /** How soon the updater passes the first such entry after a quiet time. */
+    private static final int IDLE_WAIT_MS = 1_000;
+
     private final MemberLog log;
     private final LogListener listener;
     /** The last entry that the listener was told of before this member's start. */
@@ -56,9 +59,13 @@ final class LogDelivery {
     /** What the updater waits for, in the place of Ratis' own signal. That is lost when it comes just before the wait. */
     AwaitForSignal signal() {
         return new AwaitForSignal("commits") {
+            private long lastDelivered;
+
             @Override
             public boolean await(long time, TimeUnit unit) throws InterruptedException {
-                return signals.drainPermits() > 0 || signals.tryAcquire(time, unit);
+                boolean isIdle = lastDelivered == delivered;
+                lastDelivered = delivered;
+                return signals.drainPermits() > 0 || signals.tryAcquire(isIdle ? IDLE_WAIT_MS : unit.toMillis(time), TimeUnit.MILLISECONDS);
             }
 
             @Override

@@ -158,6 +158,7 @@ public final class Member implements AutoCloseable {
             internals.install(log);
             server.start();
             internals.useSignal(delivery.signal());
+            internals.stopPauseMonitor();
             division = starting;
         } catch (IOException | RuntimeException e) {
             close();
@@ -632,6 +633,11 @@ public final class Member implements AutoCloseable {
         } catch (IOException | IllegalStateException | RejectedExecutionException closing) {
             return null;
         }
+    }
+
+    /** Whether a leader is known, and the last call of {@link #trouble} left no doubt. On that method's thread. */
+    boolean isCalm() {
+        return leader() != null && vitals.isCalm();
     }
 
     /** Whether its file or directory is still the one that it writes to. Asks the file system. */

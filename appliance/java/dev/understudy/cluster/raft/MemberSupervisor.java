@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberSupervisor implements AutoCloseable {
     private static final int WATCH_PERIOD_MS = 200;
+    /** The same after a check that found a leader, no new commit and nothing amiss. */
+    private static final int IDLE_WATCH_PERIOD_MS = 1_000;
     /** The pause before a restart doubles from the first value to the second while the member keeps failing. */
     private static final int PAUSE_MIN_MS = 1_000;
     private static final int PAUSE_MAX_MS = 4_000;
@@ -53,6 +56,7 @@ public final class MemberSupervisor implements AutoCloseable {
     private volatile boolean isSidelined;
     private volatile boolean isClosed;
     private long pauseMs = PAUSE_MIN_MS;
+    private long committed;
     private long restartedAtNs = System.nanoTime() - STABLE_NS;
 
     /** @param directory holds the member's files, directly or further down */
@@ -138,25 +142,38 @@ public final class MemberSupervisor implements AutoCloseable {
     }
 
     @SuppressWarnings("WaitNotInLoop") // An early return only brings the next check forward.
-    private synchronized void awaitNextWatch() throws InterruptedException {
+    private synchronized void awaitNextWatch(boolean isIdle) throws InterruptedException {
         if (!isDue) {
-            wait(WATCH_PERIOD_MS);
+            wait(isIdle ? IDLE_WATCH_PERIOD_MS : WATCH_PERIOD_MS);
         }
     }
 
+    private synchronized void watchSoon() {
+        notifyAll();
+    }
+
+    private boolean isIdle(Member running) {
+        long before = committed;
+        committed = running == null ? 0 : running.committedIndex();
+        return running != null && committed == before && running.isCalm() && !DiskWatch.isSlow(directory);
+    }
+
     private void run() {
+        Runnable stopListening = DiskWatch.listen(() -> CompletableFuture.runAsync(this::watchSoon));
         try {
             while (!isClosed && !(isFinal && member == null)) {
                 if (isDue) {
                     stop();
                     restart();
                 } else {
-                    awaitNextWatch();
+                    awaitNextWatch(isIdle(member));
                     watch(member);
                 }
             }
         } catch (InterruptedException closing) {
             LOG.debug("{}: stopped supervising the Raft member because it is closing", directory);
+        } finally {
+            stopListening.run();
         }
     }
 

@@ -71,6 +71,10 @@ final class MemberWatchdog {
         }
     }
 
+    boolean isCalm() {
+        return trouble == null && oversleeps == 0;
+    }
+
     private String find(RaftServer server, RaftServer.Division division, LogDelivery delivery) {
         DivisionInfo info = division.getInfo();
         LifeCycle.State state = info.getLifeCycleState();

@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeDuration;
 
@@ -63,6 +64,9 @@ enum RatisAccess {
 
     /** No speed: a new voter never stands for election before a leader has ended its join, though it may have the longest log. The division's lock. */
     START_AS_PEER("RaftServerImpl", "startAsPeer", new Class<?>[] {RaftPeerRole.class}),
+
+    /** Stops a thread that wakes three times a second only to log pauses; without it 0.1 % of a core more when idle. No lock. */
+    PAUSE_MONITOR("RaftServerProxy", "pauseMonitor", JvmPauseMonitor.class),
 
     /** No speed: {@code cluster/change-election-timer} needs it, since Ratis reads its timeouts only once. No lock. */
     TIMEOUT_MIN("DivisionPropertiesImpl", "rpcTimeoutMin", TimeDuration.class),

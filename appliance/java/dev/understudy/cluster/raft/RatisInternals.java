@@ -20,6 +20,7 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ForwardingExecutorService;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 
@@ -59,6 +60,10 @@ final class RatisInternals {
         AwaitForSignal before = (AwaitForSignal) get(RatisAccess.UPDATER_SIGNAL, updater);
         put(RatisAccess.UPDATER_SIGNAL, updater, commits);
         before.signal();
+    }
+
+    void stopPauseMonitor() {
+        ((JvmPauseMonitor) get(RatisAccess.PAUSE_MONITOR, division.getRaftServer())).stop();
     }
 
     /** Null when this member does not lead. */

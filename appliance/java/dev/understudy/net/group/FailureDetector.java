@@ -15,7 +15,7 @@ import org.jgroups.util.UUID;
  */
 final class FailureDetector extends FD_ALL3 {
     /** How often a member sends a heartbeat, and calls {@link #check}. */
-    static final int HEARTBEAT_MS = 300;
+    static final int HEARTBEAT_MS = 600;
     /** A member is reported at the first check after it was silent for this long. */
     static final int SILENCE_LIMIT_MS = 1_800;
 

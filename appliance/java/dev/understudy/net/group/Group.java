@@ -1,9 +1,10 @@
 package dev.understudy.net.group;
 
+import dev.understudy.base.timer.IdleTimer;
 import dev.understudy.net.rpc.Call;
 import dev.understudy.net.rpc.Credentials;
-import dev.understudy.net.rpc.SecretKeys;
 import dev.understudy.net.rpc.Network;
+import dev.understudy.net.rpc.SecretKeys;
 import dev.understudy.net.rpc.SharedLink;
 import dev.understudy.net.rpc.SharedNetwork;
 import dev.understudy.net.socket.HostNames;
@@ -30,8 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class Group implements GroupView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("group");
 
-    /** How often the publication is renewed without a call of {@link #publish}. */
+    /** How often the publication is renewed without a call of {@link #publish}: while the server is busy, and otherwise. */
     private static final int PUBLISH_EVERY_MS = 1_000;
+    private static final int IDLE_PUBLISH_EVERY_MS = 3_000;
     /** How long changes gather before they are published. */
     private static final int PUBLISH_PAUSE_MS = 50;
     /** How long leaving may delay the shutdown. */
@@ -51,6 +53,7 @@ public final class Group implements GroupView, AutoCloseable {
     private final SharedNetwork network;
     private final ScheduledExecutorService rosterThread = thread("group");
     private final ScheduledExecutorService heartbeatThread = thread("group-heartbeat");
+    private final IdleTimer publications = new IdleTimer(IdleTimer.Scheduler.of(rosterThread), PUBLISH_EVERY_MS, IDLE_PUBLISH_EVERY_MS, _ -> publishNow());
     private final AtomicBoolean isPublishPlanned = new AtomicBoolean();
     private volatile Supplier<String> profile = () -> "";
 
@@ -77,7 +80,7 @@ public final class Group implements GroupView, AutoCloseable {
     /**
      * Becomes a member. Waits in the background for an address or a name that is not up yet.
      *
-     * @param source gives the publication, at least each second, on the group's thread; must not block
+     * @param source gives the publication, every few seconds at least, on the group's thread; must not block
      * @throws GroupException when the secret cannot be used, or this server's port is taken
      */
     public static Group open(GroupSettings settings, Supplier<Publication> source) throws GroupException {
@@ -102,7 +105,8 @@ public final class Group implements GroupView, AutoCloseable {
         for (MemberAddress member : settings.others()) {
             network.link(member.address()).keep(new MemberWatch(member, greeting(member), roster, this::update, detector, warnings, network::reportEnd));
         }
-        rosterThread.scheduleWithFixedDelay(this::publishNow, 0, PUBLISH_EVERY_MS, TimeUnit.MILLISECONDS);
+        publishNow();
+        publications.start();
         heartbeatThread.scheduleWithFixedDelay(() -> {
             responder.repeat();
             detector.check();
@@ -141,6 +145,11 @@ public final class Group implements GroupView, AutoCloseable {
         }
     }
 
+    /** Reports that the publication is likely to change. Any thread may call, for each write. */
+    public void stir() {
+        publications.stir();
+    }
+
     private void publishNow() {
         try {
             roster.published(source.get());
@@ -154,6 +163,7 @@ public final class Group implements GroupView, AutoCloseable {
         Heartbeat next = new Heartbeat(run, roster.member(self()).publication(), roster.missed(), isLeaving);
         if (!next.equals(sent)) {
             sent = next;
+            stir();
             responder.send(next);
         }
     }

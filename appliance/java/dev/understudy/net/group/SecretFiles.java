@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -74,9 +75,12 @@ public final class SecretFiles implements AutoCloseable {
     /** Reads the files that have changed. */
     public synchronized void reload() {
         String fault = null;
+        Map<Path, Object> before = Map.copyOf(stamps);
         for (Path path : files) {
             try {
-                if (!path.equals(file) && Files.notExists(path)) {
+                if (!contents.containsKey(path) && !path.toFile().exists()) {
+                    continue;
+                } else if (!path.equals(file) && Files.notExists(path)) {
                     contents.remove(path);
                     stamps.remove(path);
                 } else if (Files.isRegularFile(path) || Files.notExists(path)) {
@@ -86,6 +90,9 @@ public final class SecretFiles implements AutoCloseable {
             } catch (GroupException e) {
                 fault = e.getMessage();
             }
+        }
+        if (state != null && stamps.equals(before) && Objects.equals(fault, state.fault)) {
+            return;
         }
         List<Path> extras = files.stream().filter(path -> !path.equals(file) && contents.containsKey(path)).toList();
         List<byte[]> texts = Stream.concat(Stream.of(file), extras.stream()).map(contents::get).toList();

@@ -65,7 +65,7 @@ final class Link implements Closeable {
     private static final int GREETING_BYTES = 8;
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
     private static final int PART_BYTES = 64 << 10;
-    private static final int WATCH_PERIOD_MS = 250;
+    private static final int WATCH_PERIOD_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger("raft");
     private static final Set<Link> WATCHED = ConcurrentHashMap.newKeySet();
 

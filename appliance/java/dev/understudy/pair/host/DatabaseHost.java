@@ -115,6 +115,7 @@ public final class DatabaseHost implements AutoCloseable {
     private volatile List<Path> discarded;
     private volatile CutTail damage;
     private final List<ScheduledFuture<?>> looks = new CopyOnWriteArrayList<>();
+    private final WriterReviews reviews;
 
     private DatabaseHost(Path path, ServerOptions options, FileLocks locks, WorkerThreads threads, LongSupplier clockMs, Runnable onCompacted,
             DatabaseOwner owner) {
@@ -142,6 +143,7 @@ public final class DatabaseHost implements AutoCloseable {
         this.means = threads.means("writer-" + name, clockMs);
         this.syncer = options.tape().isLive() ? Syncer.start(file) : Syncer.immediate(file);
         this.snapshots = new HeldSnapshots(threads.budget(), () -> copy().resume());
+        this.reviews = new WriterReviews(threads.timer(), review -> model.execute(review, null));
         this.copy = new ServedCopy(this, file);
         this.index = new HostedIndex(this, clockMs, threads.administration(), () -> owner.connectedChanged(served));
         serve(history());
@@ -151,7 +153,8 @@ public final class DatabaseHost implements AutoCloseable {
         if (facts.facts() != null) {
             copy.beginAsBackup();
         }
-        every(COMPACTION_LOOK_SECONDS * 1_000, this::compactIfDue);
+        looks.add(threads.timer().scheduleWithFixedDelay(() -> model.execute(this::compactIfDue, null), COMPACTION_LOOK_SECONDS, COMPACTION_LOOK_SECONDS,
+                TimeUnit.SECONDS));
         if (options.tape().isLive()) {
             looks.add(threads.timer().scheduleWithFixedDelay(this::rewriteIfFailed, REWRITE_CHECK_MS, REWRITE_CHECK_MS, TimeUnit.MILLISECONDS));
             Runnable tidying = () -> file.tidyKept(options.tape().dateMs());
@@ -159,9 +162,8 @@ public final class DatabaseHost implements AutoCloseable {
         }
     }
 
-    /** Does something short on the writer now and then, until the file is closed. */
-    void every(int periodMs, Runnable action) {
-        looks.add(threads.timer().scheduleWithFixedDelay(() -> model.execute(action, null), periodMs, periodMs, TimeUnit.MILLISECONDS));
+    WriterReviews reviews() {
+        return reviews;
     }
 
     /**
@@ -636,6 +638,7 @@ public final class DatabaseHost implements AutoCloseable {
     @Override
     public void close() {
         looks.forEach(look -> look.cancel(false));
+        reviews.close();
         CompletableFuture<Void> idle = new CompletableFuture<>();
         model.execute(() -> {
             closed = true;

@@ -88,6 +88,13 @@ final class GroupMembership implements Membership, AutoCloseable {
         }
     }
 
+    /** As {@link Group#stir}. */
+    void stir() {
+        if (group != null) {
+            group.stir();
+        }
+    }
+
     @Override
     public boolean isNamed(ServerId server) {
         return group != null && group.member(server.name()) != null;

@@ -14,7 +14,6 @@ import org.slf4j.LoggerFactory;
 
 /** Connects the {@link StateIndex} of one database to its writer, its source, its disk and {@code _Server}. Thread-safe unless a method says otherwise. */
 final class HostedIndex {
-    private static final int REVIEW_PERIOD_MS = 100;
     private static final Logger LOG = LoggerFactory.getLogger("failover");
 
     private final DatabaseHost host;
@@ -41,7 +40,7 @@ final class HostedIndex {
     /** The database is, or is about to be, shown as clustered. */
     void start() {
         if (isStarted.compareAndSet(false, true)) {
-            host.every(REVIEW_PERIOD_MS, this::review);
+            host.reviews().add(this::review);
         }
     }
 
@@ -57,6 +56,7 @@ final class HostedIndex {
     /** Clients see the records up to this one, or are about to. */
     void shown(long record) {
         index.setShownRecord(record);
+        host.reviews().stir();
     }
 
     void serve(ClientService service) {

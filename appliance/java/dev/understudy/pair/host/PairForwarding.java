@@ -20,9 +20,7 @@ import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.WorkerThreads;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -42,7 +40,7 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
     private final WorkerThreads threads;
     private final String origin = PeerIdentity.random();
     private final Forwarder forwarder = new Forwarder(this, new RandomUuids().nextHigh());
-    private Future<?> reviews;
+    private final Runnable review = forwarder::review;
     private volatile View view = new View(false, false, null, 0, false);
 
     /**
@@ -62,12 +60,12 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
 
     synchronized void start() {
         host.setForwarding(this);
-        run(forwarder::review);
-        reviews = threads.timer().scheduleWithFixedDelay(() -> run(forwarder::review), 0, Forwarder.REVIEW_PERIOD_MS, TimeUnit.MILLISECONDS);
+        run(review);
+        host.reviews().add(review);
     }
 
     synchronized void close() {
-        Optional.ofNullable(reviews).ifPresent(timer -> timer.cancel(false));
+        host.reviews().remove(review);
         host.setForwarding(null);
         host.tellOfService();
         locks.look();

@@ -240,7 +240,15 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         Timeouts timing = registers == null ? Timeouts.DEFAULT : registers.timing();
         Settings own = new Settings(self(), pair.policy(), timing, pair.replica(), beginning(pair, host.facts().facts()));
         return new Participation(database, own, peers, new Participation.Means(clock, threads.database("facts-" + database), options.tape()::dateMs,
-                (roleStatus, why) -> remember(host, roleStatus, why), event -> LOG.debug("{}: event: {}", database, event)));
+                (roleStatus, why) -> remember(host, roleStatus, why), event -> observe(host, database, event)));
+    }
+
+    private void observe(DatabaseHost host, String database, Event event) {
+        LOG.debug("{}: event: {}", database, event);
+        if (!event.isRoutine()) {
+            host.reviews().stir();
+            group.stir();
+        }
     }
 
     PairSettings pair(String database) {

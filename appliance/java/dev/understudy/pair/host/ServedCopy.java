@@ -19,7 +19,6 @@ import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.serve.transact.Batch;
 import dev.understudy.serve.transact.PendingTransaction;
-import dev.understudy.serve.transact.ReleaseGate;
 import dev.understudy.serve.transact.ServedDatabase;
 import dev.understudy.serve.transact.Transactor;
 import dev.understudy.store.disk.FilePaths;
@@ -145,7 +144,7 @@ final class ServedCopy implements LocalCopy {
         served(file.applied(), service);
         if (!isPatient) {
             isPatient = true;
-            host.every(ReleaseGate.READERS_PATIENCE_MS / 2, () -> transactor().startPatientReads());
+            host.reviews().add(() -> transactor().startPatientReads());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.understudy.pair.peering;
 
+import dev.understudy.base.timer.IdleTimer;
 import dev.understudy.data.schema.ErrorTag;
 import dev.understudy.data.schema.OvsdbException;
 import dev.understudy.pair.protocol.CopyEvents;
@@ -39,6 +40,8 @@ import org.slf4j.event.Level;
 public final class Participation implements CopyEvents {
     /** How often the participant is told the time. */
     private static final int TICK_MS = 50;
+    /** The same while nothing happens but heartbeats. A little longer than their period, so that each tick sends one. */
+    private static final int IDLE_TICK_MS = 300;
     /** A tick that is later than this shows that the process has paused. */
     private static final int PAUSE_MIN_MS = 200;
     /** After what time facts that could not be saved are saved again. */
@@ -88,6 +91,7 @@ public final class Participation implements CopyEvents {
     private final Means means;
     private final Mailbox mailbox;
     private final RoleWatch watch;
+    private final IdleTimer ticks;
     private final AtomicReference<Position> written = new AtomicReference<>();
     private final AtomicReference<Position> durable = new AtomicReference<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
@@ -119,6 +123,8 @@ public final class Participation implements CopyEvents {
         this.means = means;
         this.mailbox = new Mailbox(means.own());
         this.watch = new RoleWatch(means);
+        // With a register of its own, a server must notice even short pauses of its process.
+        this.ticks = new IdleTimer(means.clock()::schedule, TICK_MS, isAlone() ? TICK_MS : IDLE_TICK_MS, this::tick);
     }
 
     /**
@@ -134,7 +140,7 @@ public final class Participation implements CopyEvents {
         copy = local;
         facts = remembered;
         saved = remembered;
-        means.clock().schedule(TICK_MS, this::tick);
+        ticks.start();
         mailbox.start(guarded(() -> {
             copy.advanceLog();
             participant = new Participant(settings, copy.log(), facts, nowMs(), means.dateMs().getAsLong());
@@ -254,11 +260,7 @@ public final class Participation implements CopyEvents {
         tell(new Event.Failed(reason));
     }
 
-    private void tick() {
-        if (closed) {
-            return;
-        }
-        means.clock().schedule(TICK_MS, this::tick);
+    private void tick(int periodMs) {
         if (ticking.compareAndSet(false, true)) {
             ServerId source = post.arrivingFrom(this);
             if (source != null) {
@@ -266,7 +268,7 @@ public final class Participation implements CopyEvents {
             }
             post(() -> {
                 ticking.set(false);
-                long lateMs = nowMs() - tickedMs - TICK_MS;
+                long lateMs = nowMs() - tickedMs - periodMs;
                 tickedMs = nowMs();
                 if (lateMs > PAUSE_MIN_MS) {
                     step(new Event.Paused(lateMs));
@@ -379,6 +381,9 @@ public final class Participation implements CopyEvents {
     private void step(Event event) {
         copy.advanceLog();
         watch.steps();
+        if (!event.isRoutine()) {
+            ticks.stir();
+        }
         means.trace().accept(event);
         List<Effect> effects = decide(event);
         if (event instanceof Event.Received(ServerId _, Message.Contents(Epoch _, Position _, LocalCopy.Contents contents))) {
@@ -509,6 +514,7 @@ public final class Participation implements CopyEvents {
     /** Takes part no more, whatever it waits for. The copy stays as it is; nothing is asked of it any more once the answer is there. */
     public CompletableFuture<Void> end() {
         closed = true;
+        ticks.close();
         if (begun.compareAndSet(false, true)) {
             ended.complete(null);
         }

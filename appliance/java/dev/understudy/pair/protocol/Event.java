@@ -12,6 +12,12 @@ public sealed interface Event {
     /** Time has passed. */
     record Tick() implements Event {}
 
+    /** Whether this also happens between idle servers. */
+    default boolean isRoutine() {
+        return this instanceof Tick || this instanceof Answered
+                || this instanceof Received(ServerId _, Message message) && (message instanceof Message.Committed || message instanceof Message.Held);
+    }
+
     /** This process did not run for a while, so it could not hear the others. Comes before the next {@link Tick}. */
     record Paused(long durationMs) implements Event {}
 

@@ -24,7 +24,7 @@ public record VoteSettings(Electorate electorate, Path directory, boolean repair
     /** The name of all registers together; groups know each other apart by their secrets. */
     static final UUID REGISTERS = UUID.nameUUIDFromBytes("understudy registers".getBytes(StandardCharsets.UTF_8));
     /** An election comes after 0.4 to 0.7 times this without a word from the leader. On a busy machine one must be over before the next begins. */
-    private static final int ELECTION_TIMER_MS = 1_500;
+    private static final int ELECTION_TIMER_MS = 2_000;
 
     /** Where Ratis keeps all that it has of this voter. */
     Path logDirectory() {

@@ -1,5 +1,6 @@
 package dev.understudy.pair.vote;
 
+import dev.understudy.base.timer.IdleTimer;
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.pair.protocol.RegisterStore;
 import dev.understudy.serve.readiness.Probe;
@@ -45,7 +46,8 @@ public final class VotedRegisters implements AutoCloseable {
     private static final Remedy SEE_WHY = Remedy.of("if this persists, run", "understudy", "check");
 
     private static final long CLOSE_LIMIT_MS = 300;
-    private static final long WATCH_EVERY_MS = 500;
+    private static final int WATCH_EVERY_MS = 500;
+    private static final int IDLE_WATCH_EVERY_MS = 2_000;
 
     private final VoteSettings settings;
     private final ScheduledExecutorService thread;
@@ -53,6 +55,7 @@ public final class VotedRegisters implements AutoCloseable {
     private final CountDownLatch wanted = new CountDownLatch(1);
     private final CompletableFuture<Void> begun;
     private final VoterUpkeep upkeep;
+    private final IdleTimer watches;
     private volatile RegisterQuestions questions;
     private final List<Reading> waiting = new ArrayList<>();
     private volatile RegisterVoter voter;
@@ -69,6 +72,7 @@ public final class VotedRegisters implements AutoCloseable {
         this.thread = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("vote").factory());
         this.leadership = new LeaderPlacement(settings);
         this.upkeep = new VoterUpkeep(settings, this);
+        this.watches = new IdleTimer(IdleTimer.Scheduler.of(thread), WATCH_EVERY_MS, IDLE_WATCH_EVERY_MS, _ -> watch());
         this.begun = CompletableFuture.runAsync(this::begin, thread);
     }
 
@@ -95,7 +99,7 @@ public final class VotedRegisters implements AutoCloseable {
                 return;
             }
             trouble = findTrouble();
-            thread.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
+            watches.start();
         }
         if (settings.electorate().isEven()) {
             LOG.warn("{} voters tolerate no more failures than {}; use an odd number", settings.electorate().voters().size(),
@@ -165,6 +169,7 @@ public final class VotedRegisters implements AutoCloseable {
      * Says that a member has ended or cannot be reached. If it led the voters, they elect another at once. Any thread may call; a mistake costs an election.
      */
     public void lost(String member) {
+        watches.stir();
         onThread(() -> {
             RegisterVoter own = voter;
             if (own != null && !own.isJoining() && member.equals(own.leader())) {
@@ -226,6 +231,7 @@ public final class VotedRegisters implements AutoCloseable {
             return;
         }
         proposals++;
+        watches.stir();
         questions.ask(new RegisterCommand.Propose(database, next), registers -> {
             proposals--;
             if (registers != null) {
@@ -237,6 +243,9 @@ public final class VotedRegisters implements AutoCloseable {
     /** Finds out how the voter is, and keeps the lead away from active servers. */
     private void watch() {
         trouble = findTrouble();
+        if (trouble != null || greeted == null || !greeted.equals(voter.leader())) {
+            watches.stir();
+        }
         try {
             if (!voter.isJoining()) {
                 leadership.look(voter, nowMs());

@@ -51,7 +51,7 @@ public final class ReadinessWatch implements AutoCloseable {
     private final Plan plan;
     private final Map<String, Schedule> schedules = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("readiness").factory());
-    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("readiness-probe").factory());
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("readiness-probe").factory());
 
     private final ConnectionTests tests = new ConnectionTests(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 

@@ -2,6 +2,7 @@ package dev.understudy.server.assembly;
 
 import dev.understudy.base.memory.MemoryBudget;
 import dev.understudy.base.memory.Use;
+import dev.understudy.base.timer.IdleTimer;
 import dev.understudy.cluster.host.ClusterState;
 import dev.understudy.cluster.host.Clusters;
 import dev.understudy.net.tls.Tls;
@@ -38,7 +39,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -51,14 +51,16 @@ import org.slf4j.LoggerFactory;
  * disk can tell is asked all the time by a thread of its own.
  */
 final class HealthWatch implements AutoCloseable {
-    /** How often disks are asked, and judgements are made though nobody asks. */
+    /** How often disks are asked, and judgements are made though nobody asks: while there is a finding, and otherwise. */
     private static final int LOOK_MS = 1_000;
+    private static final int IDLE_LOOK_MS = 3_000;
     private static final Logger LOG = LoggerFactory.getLogger("health");
 
     private final Sources sources;
     private final LongSupplier dateMs;
     private final Map<Subject, Long> sinceMs = new ConcurrentHashMap<>();
     private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("health", true));
+    private final IdleTimer looks = new IdleTimer(IdleTimer.Scheduler.of(looker), LOOK_MS, IDLE_LOOK_MS, _ -> look());
     /** The quarantined files of each database, as of the last look. */
     private volatile Map<String, List<Path>> quarantined = Map.of();
     private volatile List<HealthFacts.DeafRemote> deafHttp = List.of();
@@ -90,7 +92,8 @@ final class HealthWatch implements AutoCloseable {
 
     /** Begins to look. */
     void start() {
-        looker.scheduleWithFixedDelay(this::look, 0, LOOK_MS, TimeUnit.MILLISECONDS);
+        looker.execute(this::look);
+        looks.start();
     }
 
     void setDeafHttp(List<HealthFacts.DeafRemote> ports) {
@@ -107,8 +110,11 @@ final class HealthWatch implements AutoCloseable {
             Set<Subject> present = new HashSet<>();
             judgements().forEach((database, judgement) -> judgement.findings().forEach(finding -> present.add(new Subject(database, finding.subject()))));
             sinceMs.keySet().retainAll(present);
+            if (!present.isEmpty()) {
+                looks.stir();
+            }
         } catch (RuntimeException e) {
-            LOG.warn("internal error in the health check; retrying every second; please report this bug", e);
+            LOG.warn("internal error in the health check; retrying; please report this bug", e);
         }
     }
 

@@ -117,7 +117,7 @@ final class Survey {
             if (member.publication().isOfWitness()) {
                 return row(member.name(), PeerStatus.WITNESS, (profile.fault().isEmpty() ? Health.GOOD : Health.DEGRADED).word(), null, null, version);
             }
-            // A member that is present publishes its report every second.
+            // A member that is present keeps its report current.
             DatabaseReport report = member.publication().report(topology.database());
             return row(member.name(), report == null ? null : report.role().word(), report == null ? SiteRow.UNKNOWN : report.health().word(), null, null,
                     version);

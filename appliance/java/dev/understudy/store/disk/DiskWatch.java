@@ -41,13 +41,13 @@ public final class DiskWatch {
     private static final Set<Operation> SLOW = ConcurrentHashMap.newKeySet();
     private static final List<Runnable> LISTENERS = new CopyOnWriteArrayList<>();
 
+    private static final Thread TICKER = Thread.ofPlatform().daemon().name("disk-watch").unstarted(DiskWatch::tickWhileBusy);
+
+    /** Whether an operation has begun since the last tick. */
+    private static volatile boolean isBusy;
+
     static {
-        Thread.ofPlatform().daemon().name("disk-watch").start(() -> {
-            while (true) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
-                tick();
-            }
-        });
+        TICKER.start();
     }
 
     /** Disk I/O with a result. */
@@ -87,6 +87,10 @@ public final class DiskWatch {
     public static <T> T call(String name, Path path, Io<T> io) throws IOException {
         Operation operation = new Operation(name, path);
         OUTSTANDING.add(operation);
+        if (!isBusy) {
+            isBusy = true;
+            LockSupport.unpark(TICKER);
+        }
         try {
             return io.call();
         } finally {
@@ -99,6 +103,22 @@ public final class DiskWatch {
             action.run();
             return null;
         });
+    }
+
+    private static void tickWhileBusy() {
+        while (!Thread.currentThread().isInterrupted()) {
+            if (!isBusy && OUTSTANDING.isEmpty() && SLOW.isEmpty()) {
+                LockSupport.park();
+                continue;
+            }
+            try {
+                Thread.sleep(TICK_MS);
+            } catch (InterruptedException e) {
+                return;
+            }
+            isBusy = false;
+            tick();
+        }
     }
 
     private static void tick() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class LayersTest {
     /** From the bottom up. Each group is followed by its layers, and "." is the group's own package. */
     private static final List<String> GROUPS = List.of(
-            "base vlog,replay,memory",
+            "base vlog,replay,memory,timer",
             "data value,json schema engine monitor",
             "store disk record storage archive",
             "net socket tls wire client,rpc group",

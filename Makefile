@@ -84,7 +84,7 @@ test: tools
 	$(WITH_SIGNALS) $(MVN) -B verify -DforkCount=$(FORKS)
 
 # The commit of the last release, from which the upgrade tests start.
-LAST_RELEASE = 0499898
+LAST_RELEASE = 552e7d89
 LONG_TESTS_NEED = packages target/release-$(LAST_RELEASE)/target/understudy.jar
 
 test-long: tools

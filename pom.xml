@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.understudy</groupId>
   <artifactId>understudy</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>jar</packaging>
   <name>Understudy</name>
   <description>An OVSDB server on the JVM: standalone, active-backup or clustered.</description>

@@ -36,7 +36,7 @@ class PairIndexTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String NAME = "OVN_Northbound";
     private static final String NBCTL = ServerKind.installed("/usr/bin/ovn-nbctl");
-    private static final Path RELEASE = Path.of("target/release-0499898/appliance/bin/ovsdb-server").toAbsolutePath();
+    private static final Path RELEASE = Path.of("target/release-552e7d89/appliance/bin/ovsdb-server").toAbsolutePath();
     /** What {@link #index} returns for an empty column. */
     private static final long NONE = -1;
 
@@ -70,7 +70,7 @@ class PairIndexTest {
     }
 
     private Member inRelease(Member member) {
-        assertTrue(Files.exists(RELEASE), "the last release is not built; run: make target/release-0499898/target/understudy.jar");
+        assertTrue(Files.exists(RELEASE), "the last release is not built; run: make target/release-552e7d89/target/understudy.jar");
         members.add(new Member(Product.OURS.at(RELEASE), member.host(), "nb.db"));
         return members.getLast();
     }
@@ -247,7 +247,7 @@ class PairIndexTest {
     }
 
     @Test
-    void theIndexAppearsWhenBothServersAreUpgraded() throws IOException {
+    void aPairWithoutAGroupIsUpgradedOneServerAtATime() throws IOException {
         Member oldA = inRelease(a);
         Member oldB = inRelease(b);
         start(oldA, oldB, "--active");
@@ -259,7 +259,6 @@ class PairIndexTest {
         awaitOk(oldA, b);
         oldA.control("understudy/switchover");
         write("on-the-new-version");
-        assertEquals(NONE, index(b));
         awaitOk(oldA, b);
         b.control("understudy/switchover");
         write("on-the-old-version");

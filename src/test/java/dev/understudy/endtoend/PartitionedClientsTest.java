@@ -97,10 +97,8 @@ class PartitionedClientsTest {
         Waiting.until(LIMIT, () -> isConnected(backup), backup::toString);
     }
 
-    /** Needs idle cores: it asserts that no failover happens, but voters that are short of CPU miss their probes. */
     @Test
     @Order(2)
-    @Tag("soak")
     void aRestartedBackupTrustsReplicationUntilItHasSeenTheGroup() throws IOException {
         // A server that has been a backup connects to its partner without the group's help.
         pair.switchOver();
@@ -112,7 +110,7 @@ class PartitionedClientsTest {
         filter(active, "add table mute; add chain mute out { type filter hook output priority 0; }; add rule mute out tcp sport %1$d drop; "
                 + "add rule mute out tcp dport %1$d drop");
         try {
-            // Otherwise the backup could learn of the active server from the witness's view, and then rightly suspect it.
+            // Neither of them has heard the active server in the group.
             pair.witness().kill();
             pair.witness().start();
             backup.start();

@@ -1,5 +1,6 @@
 package dev.understudy.endtoend.nemesis;
 
+import dev.understudy.data.engine.Operation;
 import dev.understudy.support.pair.Disk;
 import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.Wiring;
@@ -145,12 +146,20 @@ abstract class HostedDeployment implements Deployment {
     private Operation upgrade(HostedNode leader, Random random) {
         List<HostedNode> candidates = oldNodes().stream().filter(node -> node != leader || !isPair()).toList();
         HostedNode node = candidates.isEmpty() ? leader : Planner.pick(candidates, random);
+        List<HostedNode> step = nextUpgrades(leader, node);
         return _ -> {
-            node.stop();
-            node.install(setup.options().build());
-            node.start();
-            return "upgraded " + node;
+            for (HostedNode next : step) {
+                next.stop();
+                next.install(setup.options().build());
+                next.start();
+            }
+            return "upgraded " + step;
         };
+    }
+
+    /** The nodes that are upgraded, in this order, before the deployment must be healthy again. */
+    List<HostedNode> nextUpgrades(HostedNode leader, HostedNode wanted) {
+        return List.of(wanted);
     }
 
     @Override

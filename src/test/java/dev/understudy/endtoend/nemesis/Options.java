@@ -34,7 +34,7 @@ record Options(long seed, Duration duration, long rounds, Duration roundDuration
               --count=NUMBER          or draw this many steps, which the seed alone determines
               --deployment=NAME,...   the seed of a round selects one of these (default: all)
               --build=DIRECTORY       the built checkout under test (default: this one)
-              --from=DIRECTORY        start on this earlier built checkout, and upgrade one server at a time
+              --from=DIRECTORY        start on this earlier built checkout, and upgrade as the changelog says
               --other=DIRECTORY       move servers back and forth between this built checkout and the one under test
               --actions=ACTION,...    draw only these actions (default: all)
               --faults=FAULT,...      draw only these faults (default: all)

@@ -1,5 +1,6 @@
 package dev.understudy.endtoend.nemesis;
 
+import dev.understudy.data.engine.Operation;
 import dev.understudy.endtoend.pacemaker.Lab;
 import dev.understudy.endtoend.pacemaker.NetworkNamespace;
 import dev.understudy.endtoend.pacemaker.View;
@@ -109,18 +110,22 @@ final class PacemakerDeployment implements Deployment {
                 ((PacemakerNode) node).restart();
                 return "restarted " + node;
             };
-            case UPGRADE -> upgrade(nodes.stream().filter(node -> node != leader && oldNodes.contains(node)).findFirst().orElse((PacemakerNode) leader));
+            case UPGRADE -> upgrade();
             default -> throw new IllegalArgumentException("this deployment has no action " + Words.of(action));
         };
     }
 
-    /** The agent is upgraded with the server, so the node is rebooted. The fault overlaps its return. */
-    private Operation upgrade(PacemakerNode node) throws IOException {
-        lab.run("shutdown", node.toString());
-        lab.run("install", node.toString(), setup.options().build().toString());
-        lab.run("boot", node.toString());
-        oldNodes.remove(node);
-        return _ -> "upgraded " + node;
+    /** The members of a group restart together. The agent is upgraded with the server, so the nodes are rebooted. The fault overlaps their return. */
+    private Operation upgrade() throws IOException {
+        for (Node node : oldNodes) {
+            lab.run("shutdown", node.toString());
+            lab.run("install", node.toString(), setup.options().build().toString());
+        }
+        for (Node node : oldNodes) {
+            lab.run("boot", node.toString());
+        }
+        oldNodes.clear();
+        return _ -> "upgraded all nodes";
     }
 
     /** Also completes the operator's action: it removes the constraint of a move, and the standby of a restart that a fault has interrupted. */

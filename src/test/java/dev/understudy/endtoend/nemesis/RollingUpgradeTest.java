@@ -23,12 +23,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Upgrades from the last release under writes, one server at a time. It uses the nemesis's hosts and history, but a fixed script and only generous limits.
+ * Upgrades from the last release under writes, as the changelog says. It uses the nemesis's hosts and history, but a fixed script and only generous limits.
  * {@code make test-upgrade} adds faults. Needs root.
  */
 @Tag("long")
 class RollingUpgradeTest {
-    private static final Path RELEASE = Path.of("target/release-0499898");
+    private static final Path RELEASE = Path.of("target/release-552e7d89");
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final long WRITER_PAUSE_MS = 100;
 
@@ -42,7 +42,7 @@ class RollingUpgradeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"WITNESS", "CLUSTER3"})
-    void everyServerTakesWritesInEveryMixOfVersions(Deployment.Kind kind) throws IOException, InterruptedException, ExecutionException {
+    void noWriteIsLostAndEveryServerTakesWritesAfterEachStep(Deployment.Kind kind) throws IOException, InterruptedException, ExecutionException {
         Path jar = RELEASE.resolve("target/understudy.jar");
         assertTrue(Files.exists(jar), "the last release is not built; run: make " + jar);
         Options options = Options.parse("--from=" + RELEASE, "--maintenance=0", "--deadline=" + LIMIT.toSeconds(), "--save-cpu");
@@ -68,18 +68,18 @@ class RollingUpgradeTest {
         assertEquals(List.of(), violations);
     }
 
-    /** The witness comes last, so that it votes with servers of both versions. */
     private void upgradeAll(Path build) throws IOException {
-        List<HostedNode> nodes = deployment.oldNodes();
-        for (HostedNode node : nodes) {
-            HostedNode other = deployment.partner(node);
+        for (boolean isFirst = true; deployment.hasOldNodes(); isFirst = false) {
+            HostedNode other = deployment.partner(deployment.oldNodes().getFirst());
             writeUnder(other);
-            node.stop();
-            node.install(build);
-            node.start();
+            for (HostedNode node : deployment.nextUpgrades(other, deployment.oldNodes().getFirst())) {
+                node.stop();
+                node.install(build);
+                node.start();
+            }
             awaitHealth();
-            if (node == nodes.getFirst()) {
-                // The new version forwards to the old one. In the next turn, the old version forwards to the new one.
+            if (isFirst) {
+                // In a cluster, the new version forwards to the old one. In the next turn, the old version forwards to the new one.
                 writeUnder(other);
             }
         }

@@ -1,6 +1,7 @@
 package dev.understudy.endtoend.nemesis;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,5 +86,11 @@ final class WitnessDeployment extends HostedDeployment {
     @Override
     public boolean canSpareOne(Action action) {
         return action.keepsRedundancy();
+    }
+
+    /** The members of a group restart together: the witness, the active server, and the standby. */
+    @Override
+    List<HostedNode> nextUpgrades(HostedNode leader, HostedNode wanted) {
+        return oldNodes().stream().sorted(Comparator.comparingInt(node -> !members.contains(node) ? 0 : node == leader ? 1 : 2)).toList();
     }
 }

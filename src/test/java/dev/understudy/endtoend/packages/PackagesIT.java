@@ -20,7 +20,7 @@ class PackagesIT {
         BuiltPackages.copyTo(packages);
         // "make test-packages" builds these for the release-*.sh scripts.
         Shell.run("cp", "-r", "target/release", "appliance/package/checksums", packages.toString());
-        Files.copy(Path.of("target/release-0499898/understudy.deb"), Files.createDirectory(packages.resolve("earlier")).resolve("understudy.deb"));
+        Files.copy(Path.of("target/release-552e7d89/understudy.deb"), Files.createDirectory(packages.resolve("earlier")).resolve("understudy.deb"));
     }
 
     static List<Path> scripts() throws Exception {

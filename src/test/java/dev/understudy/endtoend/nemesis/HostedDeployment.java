@@ -1,6 +1,5 @@
 package dev.understudy.endtoend.nemesis;
 
-import dev.understudy.data.engine.Operation;
 import dev.understudy.support.pair.Disk;
 import dev.understudy.support.pair.Shell;
 import dev.understudy.support.pair.Wiring;

@@ -1,6 +1,5 @@
 package dev.understudy.endtoend.nemesis;
 
-import dev.understudy.data.engine.Operation;
 import dev.understudy.endtoend.pacemaker.Lab;
 import dev.understudy.endtoend.pacemaker.NetworkNamespace;
 import dev.understudy.endtoend.pacemaker.View;

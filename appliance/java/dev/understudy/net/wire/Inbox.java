@@ -28,6 +28,8 @@ final class Inbox implements MessageAssembler.Sink {
     private final PendingEchoes echoes;
     /** Each a {@link JsonRpcMessage}, an {@link Echo}, a {@link MessagePart} or a {@link LargeText}. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(2);
+    /** The text that waits for a checker, or null. The checkers' queue does not hold it, because the budget stops counting it when the connection closes. */
+    private volatile LargeText unchecked;
     private long waitingBytes;
     private long echoedBytes;
     /** The length of the message on which the handler has paused, and which it therefore still holds. */
@@ -125,13 +127,15 @@ final class Inbox implements MessageAssembler.Sink {
         }
     }
 
-    /** As {@link MessageAssembler#abandon}. Thread-safe. */
+    /** As {@link MessageAssembler#abandon}, also for a text that waits for a checker. Thread-safe. */
     void abandon() {
+        unchecked = null;
         assembler.abandon();
     }
 
     void close() {
         closed = true;
+        unchecked = null;
         waiting.clear();
         assembler.discard(this);
     }
@@ -246,20 +250,26 @@ final class Inbox implements MessageAssembler.Sink {
     /** Checks a very long message on another thread, so that no other connection waits for it. */
     private void check(LargeText text) {
         checking = true;
+        unchecked = text;
         // From now on it is held twice, in pieces and whole, until it has been checked.
         held(2L * text.length());
-        loops.checkers().execute(() -> {
-            if (connection.account().isClosed()) {
-                return;
-            }
-            try {
-                JsonRpcMessage message = JsonRpcMessage.parse(text.join());
-                text.chunks().clear();
-                connection.execute(() -> checked(text, message));
-            } catch (JsonException | BadMessageException problem) {
-                connection.execute(() -> connection.badInput(problem));
-            }
-        });
+        loops.checkers().execute(this::checkNow);
+    }
+
+    /** Runs on a checker. */
+    private void checkNow() {
+        LargeText text = unchecked;
+        unchecked = null;
+        if (text == null || connection.account().isClosed()) {
+            return;
+        }
+        try {
+            JsonRpcMessage message = JsonRpcMessage.parse(text.join());
+            text.chunks().clear();
+            connection.execute(() -> checked(text, message));
+        } catch (JsonException | BadMessageException problem) {
+            connection.execute(() -> connection.badInput(problem));
+        }
     }
 
     private void checked(LargeText text, JsonRpcMessage message) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * for what would hold a loop up (very long messages to check, certificates to read, handshakes to calculate). Any thread may call.
  */
 public final class IoLoops implements AutoCloseable {
-    private static final int BACKGROUND_THREADS = 2;
+    static final int BACKGROUND_THREADS = 2;
     private static final int BACKGROUND_IDLE_SECONDS = 10;
     /** Each loop matches and encodes every commit for its own clients, so more loops gain little. */
     private static final int LIMIT_LOOPS = 8;

@@ -10,6 +10,8 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The budget gives the memory of a disconnected client to others at once, so that memory must really be free. */
 @Timeout(60)
@@ -24,13 +26,7 @@ class EvictionTest extends OneListener {
         CompletableFuture<Void> isBusy = new CompletableFuture<>();
         CompletableFuture<Void> mayContinue = new CompletableFuture<>();
         try (RawClient client = client()) {
-            client.send(notification(0));
-            recorder.next();
-            recorder.connection.account().setClient(true);
-            client.send("{\"method\":\"note\",\"params\":[\"");
-            for (int i = 0; i < MESSAGE_MIB; i++) {
-                client.send("z".repeat(1 << 20));
-            }
+            beginLongMessage(client);
             Waiting.until("the message to be read", () -> budget.bytes(Use.REQUESTS) >= MESSAGE_MIB << 20);
             recorder.connection.execute(() -> {
                 isBusy.complete(null);
@@ -46,6 +42,44 @@ class EvictionTest extends OneListener {
             mayContinue.complete(null);
         }
         assertEquals(CloseReason.Kind.FAILURE, recorder.awaitClosed().kind());
+    }
+
+    /** A client that is disconnected sends its message again, so the copies would add up. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMessageThatWaitsForABusyCheckerIsFreed(boolean isEvicted) {
+        MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
+        restart(new WireLimits(WireLimits.MESSAGE_LIMIT_BYTES, budget, 100));
+        CompletableFuture<Void> mayContinue = new CompletableFuture<>();
+        for (int i = 0; i < IoLoops.BACKGROUND_THREADS; i++) {
+            wire.loops.checkers().execute(mayContinue::join);
+        }
+        try (RawClient client = client()) {
+            beginLongMessage(client);
+            client.send("\"],\"id\":null}");
+            Waiting.until("the message to be complete", () -> budget.bytes(Use.REQUESTS) >= 2L * MESSAGE_MIB << 20);
+            long beforeMib = liveMib();
+            if (isEvicted) {
+                budget.open().add(Use.HISTORY, BUDGET_BYTES);
+            } else {
+                recorder.connection.close(CloseReason.PROBE);
+            }
+            recorder.awaitClosed();
+            long freedMib = beforeMib - liveMib();
+            assertTrue(freedMib > MESSAGE_MIB / 2, "only " + freedMib + " MiB were freed");
+        } finally {
+            mayContinue.complete(null);
+        }
+    }
+
+    private void beginLongMessage(RawClient client) {
+        client.send(notification(0));
+        recorder.next();
+        recorder.connection.account().setClient(true);
+        client.send("{\"method\":\"note\",\"params\":[\"");
+        for (int i = 0; i < MESSAGE_MIB; i++) {
+            client.send("z".repeat(1 << 20));
+        }
     }
 
     /** The serial collector removes all garbage only in every fourth full collection. */

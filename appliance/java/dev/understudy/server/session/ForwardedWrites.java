@@ -48,6 +48,12 @@ final class ForwardedWrites {
         return held != null;
     }
 
+    /** Frees the requests. Timers and queued tasks may still refer to the closed session, but the budget counts nothing for it. */
+    void close() {
+        open.clear();
+        held = null;
+    }
+
     /** A transaction is answered, or waits for a condition. */
     void ended(PendingTransaction transaction) {
         if (!open.isEmpty() && open.remove(transaction) && open.isEmpty() && held != null) {

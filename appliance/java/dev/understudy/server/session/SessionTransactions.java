@@ -422,6 +422,7 @@ final class SessionTransactions implements PendingTransaction.Client {
             pending.values().forEach(place -> chargeUntilWithdrawn(place.transaction()));
         }
         pending.clear();
+        forwarded.close();
         withdrawals.clear();
         order.clear();
     }

@@ -1,7 +1,10 @@
 package dev.understudy.server.assembly;
 
+import dev.understudy.base.replay.Tape;
 import dev.understudy.base.vlog.Vlog;
+import dev.understudy.pair.peering.LocalServer;
 import dev.understudy.serve.configuration.Durability;
+import dev.understudy.serve.configuration.FailoverSettings;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.serve.configuration.TlsNames;
 import dev.understudy.serve.transact.ServedDatabase;
@@ -26,14 +29,14 @@ public final class TestServer implements AutoCloseable {
     public final Server server;
     private final Path directory;
 
-    private TestServer(Path directory, TlsNames tls, int ioLoops) {
-        this.directory = directory;
+    private TestServer(ServerOptions options) {
+        this.directory = options.runDirectory();
         Vlog.system().set("console:off");
         String problem = Vlog.system().openFile(directory.resolve("ours.log"));
         if (problem != null) {
             throw new IllegalStateException(problem);
         }
-        server = new Server(new ServerOptions(directory, Durability.PEER, tls, true, ioLoops));
+        server = new Server(options);
         server.addRemote("punix:" + socket());
         server.takePart();
     }
@@ -43,7 +46,16 @@ public final class TestServer implements AutoCloseable {
     }
 
     public static TestServer start(Path directory, TlsNames tls, int ioLoops) {
-        return new TestServer(directory, tls, ioLoops);
+        return new TestServer(new ServerOptions(directory, Durability.PEER, tls, true, ioLoops));
+    }
+
+    public static TestServer start(Path directory, FailoverSettings failover) {
+        return new TestServer(new ServerOptions(directory, Durability.PEER, TlsNames.NONE, true, 1, Tape.NONE, failover, null, true, null));
+    }
+
+    /** This server as its connections to other servers see it. */
+    public LocalServer home() {
+        return server.participations();
     }
 
     public Path socket() {

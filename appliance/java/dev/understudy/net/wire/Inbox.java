@@ -1,11 +1,13 @@
 package dev.understudy.net.wire;
 
+import dev.understudy.base.memory.HeapRegions;
 import dev.understudy.base.memory.Use;
 import dev.understudy.data.json.JsonException;
 import dev.understudy.net.wire.JsonRpcMessage.Kind;
 import dev.understudy.net.wire.MessageAssembler.LargeText;
 import dev.understudy.net.wire.PendingEchoes.Echo;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The way of messages from the socket to the handler of one connection. While the handler is paused, or a very long message is being
@@ -28,8 +30,11 @@ final class Inbox implements MessageAssembler.Sink {
     private final PendingEchoes echoes;
     /** Each a {@link JsonRpcMessage}, an {@link Echo}, a {@link MessagePart} or a {@link LargeText}. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(2);
-    /** The text that waits for a checker, or null. The checkers' queue does not hold it, because the budget stops counting it when the connection closes. */
-    private volatile LargeText unchecked;
+    /**
+     * The {@link LargeText} that is being checked, then its message; or null. No queued task holds either, because the budget gives their memory to others
+     * as soon as the connection ends.
+     */
+    private final AtomicReference<Object> inCheck = new AtomicReference<>();
     private long waitingBytes;
     private long echoedBytes;
     /** The length of the message on which the handler has paused, and which it therefore still holds. */
@@ -127,15 +132,15 @@ final class Inbox implements MessageAssembler.Sink {
         }
     }
 
-    /** As {@link MessageAssembler#abandon}, also for a text that waits for a checker. Thread-safe. */
+    /** As {@link MessageAssembler#abandon}, also for a text that is being checked. Thread-safe. */
     void abandon() {
-        unchecked = null;
+        inCheck.set(null);
         assembler.abandon();
     }
 
     void close() {
         closed = true;
-        unchecked = null;
+        inCheck.set(null);
         waiting.clear();
         assembler.discard(this);
     }
@@ -250,37 +255,37 @@ final class Inbox implements MessageAssembler.Sink {
     /** Checks a very long message on another thread, so that no other connection waits for it. */
     private void check(LargeText text) {
         checking = true;
-        unchecked = text;
-        // From now on it is held twice, in pieces and whole, until it has been checked.
-        held(2L * text.length());
+        inCheck.set(text);
+        held(checkBytes(text.length()));
         loops.checkers().execute(this::checkNow);
+    }
+
+    /** A text is held twice, in pieces and whole, until it has been checked. */
+    private static long checkBytes(int length) {
+        return 2L * length + HeapRegions.wastedBytes(length);
     }
 
     /** Runs on a checker. */
     private void checkNow() {
-        LargeText text = unchecked;
-        unchecked = null;
-        if (text == null || connection.account().isClosed()) {
-            return;
-        }
         try {
-            JsonRpcMessage message = JsonRpcMessage.parse(text.join());
-            text.chunks().clear();
-            connection.execute(() -> checked(text, message));
+            if (!connection.account().isClosed() && inCheck.get() instanceof LargeText text) {
+                inCheck.compareAndSet(text, JsonRpcMessage.parse(text.join()));
+                connection.execute(this::checked);
+            }
         } catch (JsonException | BadMessageException problem) {
             connection.execute(() -> connection.badInput(problem));
         }
     }
 
-    private void checked(LargeText text, JsonRpcMessage message) {
-        held(-2L * text.length());
-        checking = false;
-        if (closed) {
+    private void checked() {
+        if (!(inCheck.getAndSet(null) instanceof JsonRpcMessage message)) {
             return;
         }
+        held(-checkBytes(length(message)));
+        checking = false;
         if (connection.isOfInterest(message)) {
             waiting.addFirst(whole(message));
-            countWaiting(text.length() + MESSAGE_BYTES);
+            countWaiting(length(message) + MESSAGE_BYTES);
         }
         deliverWaiting();
     }

@@ -246,7 +246,7 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
     private void sendLong(String leader, long serial, PendingTransaction transaction, long thisAttempt) {
         Reservation copies = self.budget().reserve("forwarding the transaction");
         try {
-            copies.grow(MESSAGE_COPIES * transaction.heldBytes());
+            copies.grow(MESSAGE_COPIES * transaction.chargedBytes());
         } catch (NoRoomException e) {
             // If the leader may have it, a refusal could be wrong. There was room for the first attempt.
             if (serial > told) {

@@ -8,6 +8,7 @@ import dev.understudy.base.memory.Use;
 import dev.understudy.support.pair.Waiting;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,13 +52,9 @@ class EvictionTest extends OneListener {
         MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
         restart(new WireLimits(WireLimits.MESSAGE_LIMIT_BYTES, budget, 100));
         CompletableFuture<Void> mayContinue = new CompletableFuture<>();
-        for (int i = 0; i < IoLoops.BACKGROUND_THREADS; i++) {
-            wire.loops.checkers().execute(mayContinue::join);
-        }
+        holdCheckers(mayContinue);
         try (RawClient client = client()) {
-            beginLongMessage(client);
-            client.send("\"],\"id\":null}");
-            Waiting.until("the message to be complete", () -> budget.bytes(Use.REQUESTS) >= 2L * MESSAGE_MIB << 20);
+            sendLongMessage(client, budget);
             long beforeMib = liveMib();
             if (isEvicted) {
                 budget.open().add(Use.HISTORY, BUDGET_BYTES);
@@ -70,6 +67,53 @@ class EvictionTest extends OneListener {
         } finally {
             mayContinue.complete(null);
         }
+    }
+
+    @Test
+    void aCheckedMessageIsFreedWhileTheLoopIsBusy() {
+        MemoryBudget budget = new MemoryBudget(BUDGET_BYTES);
+        restart(new WireLimits(WireLimits.MESSAGE_LIMIT_BYTES, budget, 100));
+        CompletableFuture<Void> mayCheck = new CompletableFuture<>();
+        CompletableFuture<Void> mayContinue = new CompletableFuture<>();
+        holdCheckers(mayCheck);
+        try (RawClient client = client()) {
+            sendLongMessage(client, budget);
+            recorder.connection.execute(() -> {
+                mayCheck.complete(null);
+                mayContinue.join();
+            });
+            holdCheckers(mayContinue).join();
+            long beforeMib = liveMib();
+            budget.open().add(Use.HISTORY, BUDGET_BYTES);
+            long freedMib = beforeMib - liveMib();
+            assertTrue(freedMib > MESSAGE_MIB / 2, "only " + freedMib + " MiB were freed");
+        } finally {
+            mayCheck.complete(null);
+            mayContinue.complete(null);
+        }
+        assertEquals(CloseReason.Kind.FAILURE, recorder.awaitClosed().kind());
+    }
+
+    /** Completes when all checkers are held, and so have finished their earlier tasks. */
+    private CompletableFuture<Void> holdCheckers(CompletableFuture<Void> end) {
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        AtomicInteger count = new AtomicInteger();
+        for (int i = 0; i < IoLoops.BACKGROUND_THREADS; i++) {
+            wire.loops.checkers().execute(() -> {
+                if (count.incrementAndGet() == IoLoops.BACKGROUND_THREADS) {
+                    held.complete(null);
+                }
+                end.join();
+            });
+        }
+        return held;
+    }
+
+    private void sendLongMessage(RawClient client, MemoryBudget budget) {
+        beginLongMessage(client);
+        client.send("\"],\"id\":null}");
+        Waiting.until("the message to be complete", () -> budget.bytes(Use.REQUESTS) >= 2L * MESSAGE_MIB << 20);
+        CompletableFuture.runAsync(() -> { }, recorder.connection.loopExecutor()).join();
     }
 
     private void beginLongMessage(RawClient client) {

@@ -14,9 +14,12 @@ import dev.understudy.net.socket.UnixAddress;
 import dev.understudy.net.tls.Tls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketProtocolFamily;
@@ -288,7 +291,7 @@ public final class Connector implements AutoCloseable {
                 future.channel().close();
             } else if (future.isSuccess()) {
                 attempt = null;
-                connected(future.channel());
+                connected(future.channel(), remotes.size() > 1 || addresses.size() > 1);
             } else if (index + 1 < addresses.size()) {
                 tryAddresses(number, addresses, index + 1);
             } else {
@@ -358,15 +361,47 @@ public final class Connector implements AutoCloseable {
         });
     }
 
-    private void connected(Channel channel) {
+    private void connected(Channel channel, boolean hasAlternative) {
         Connection made = new Connection(loops, channel, remote.text(), reconnect, owner);
         made.setPortProbe(new PortProbe(remote, channel.remoteAddress(), loop.eventLoop(), this::bootstrap));
         if (remote.transport() == Transport.TLS) {
             attempt = channel;
             handshaking = made;
+            // A new connection would only repeat the work of a slow handshake, which has a limit of its own.
+            timeAttempt(false);
+            if (hasAlternative) {
+                channel.pipeline().addLast(new FirstAnswer());
+            }
             TlsHandshake.connect(loops, made, tls, ((PortPlace) remote.place()).host());
         } else {
             made.open();
+        }
+    }
+
+    private void timeAttempt(boolean isTimed) {
+        reconnect.timeAttempt(IoLoop.nowMs(), isTimed);
+        step();
+    }
+
+    /** Times the wait for the first answer in a TLS handshake. The host of a hung server still accepts connections, and the next server may be well. */
+    private final class FirstAnswer extends ChannelDuplexHandler {
+        @Override
+        public void write(ChannelHandlerContext context, Object data, ChannelPromise promise) {
+            context.write(data, promise);
+            time(context, true);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object data) {
+            time(context, false);
+            context.pipeline().remove(this);
+            context.fireChannelRead(data);
+        }
+
+        private void time(ChannelHandlerContext context, boolean isTimed) {
+            if (attempt == context.channel()) {
+                timeAttempt(isTimed);
+            }
         }
     }
 

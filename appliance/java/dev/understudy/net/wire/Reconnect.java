@@ -22,6 +22,9 @@ public final class Reconnect {
     /** A deadline that never comes. */
     public static final long NEVER = Long.MAX_VALUE;
 
+    /** A {@link #run} that is later than this shows that the process, or its loop, has paused. */
+    private static final int PAUSE_MIN_MS = 1000;
+
     /** Where the connection stands. */
     public enum State {
         /** Nothing is wanted: disabled, or an accepted connection that has ended. */
@@ -63,6 +66,8 @@ public final class Reconnect {
     private int backoffMs;
     /** What an attempt gets at least because those before it took too long. */
     private int patienceMs;
+    /** Whether the present attempt is given up after {@link #connectTimeoutMs}. */
+    private boolean isAttemptTimed;
     private long connectedSinceMs;
     private long lastActivityMs;
     private long lastConnectedMs = NEVER;
@@ -172,6 +177,15 @@ public final class Reconnect {
         if (state != State.CONNECTING) {
             story(level(), "connecting...");
             enter(State.CONNECTING, nowMs);
+            isAttemptTimed = true;
+        }
+    }
+
+    /** Restarts the clock of the present attempt, or stops it. While it is stopped, the owner must limit the attempt in another way. */
+    void timeAttempt(long nowMs, boolean isTimed) {
+        if (state == State.CONNECTING) {
+            stateSinceMs = nowMs;
+            isAttemptTimed = isTimed;
         }
     }
 
@@ -258,7 +272,7 @@ public final class Reconnect {
         return switch (state) {
             case VOID -> NEVER;
             case BACKOFF -> stateSinceMs + backoffMs;
-            case CONNECTING -> stateSinceMs + connectTimeoutMs();
+            case CONNECTING -> isAttemptTimed ? stateSinceMs + connectTimeoutMs() : NEVER;
             case ACTIVE -> probeIntervalMs == 0 ? NEVER : Math.max(lastActivityMs, stateSinceMs) + probeIntervalMs;
             case IDLE -> probeIntervalMs == 0 ? NEVER : stateSinceMs + probeIntervalMs;
             case RECONNECT -> stateSinceMs;
@@ -268,6 +282,10 @@ public final class Reconnect {
     /** What to do now. */
     public Action run(long nowMs) {
         if (nowMs < deadlineMs()) {
+            return Action.NONE;
+        } else if ((state == State.CONNECTING || state == State.IDLE) && nowMs - deadlineMs() > PAUSE_MIN_MS) {
+            // The answer may be waiting unread, or the question unsent.
+            stateSinceMs = nowMs;
             return Action.NONE;
         }
         return switch (state) {

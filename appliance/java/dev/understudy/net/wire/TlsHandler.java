@@ -54,6 +54,11 @@ public final class TlsHandler extends SslHandler {
         setHandshakeTimeoutMillis(WireLimits.TLS_HANDSHAKE_LIMIT_MS);
     }
 
+    /** Whether the other side has sent anything. */
+    boolean hasHeard() {
+        return own != null;
+    }
+
     /** Call once, when the handshake has ended. Returns the peer's certificate, or null if it has shown none. */
     public X509Certificate complete(SslHandshakeCompletionEvent event) throws SSLException {
         if (!event.isSuccess()) {

@@ -13,9 +13,12 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -26,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger("stream_ssl");
     private static final RateLimit LOG_LIMIT = new RateLimit(60, 60);
+    private static final CloseReason TIMED_OUT = new CloseReason(CloseReason.Kind.FAILURE, "Connection timed out");
 
     private final IoLoops loops;
     private final Connection connection;
@@ -75,8 +79,16 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private void start() {
         Channel channel = connection.channel();
         ChannelHandler early = channel.pipeline().get(EarlyEnd.class);
+        Future<?> silence = channel.eventLoop().schedule(this::failIfSilent, WireLimits.TLS_SILENCE_LIMIT_MS, TimeUnit.MILLISECONDS);
+        handler.handshakeFuture().addListener(_ -> silence.cancel(false));
         channel.pipeline().addLast(handler, this);
         channel.pipeline().remove(early);
+    }
+
+    private void failIfSilent() {
+        if (!handler.hasHeard()) {
+            failed(new SslHandshakeTimeoutException("handshake timed out after " + WireLimits.TLS_SILENCE_LIMIT_MS + "ms"));
+        }
     }
 
     /** Notices that the connection ends before its handshake has begun. */
@@ -133,7 +145,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
                 LOG.warn("{}: {} ({})", engine.getUseClientMode() ? "SSL_connect" : "SSL_accept", TlsErrors.text(cause), connection.name());
             }
             // Not at once: the transport has more to say about the same failure, which nobody would be there to hear.
-            CloseReason reason = cause instanceof ClosedChannelException ? CloseReason.END_OF_FILE : CloseReason.PROTOCOL_ERROR;
+            CloseReason reason = cause instanceof ClosedChannelException ? CloseReason.END_OF_FILE
+                    : cause instanceof SslHandshakeTimeoutException ? TIMED_OUT : CloseReason.PROTOCOL_ERROR;
             connection.execute(() -> connection.close(reason));
         }
     }

@@ -34,8 +34,10 @@ public record WireLimits(int messageBytes, MemoryBudget budget, int connections)
     public static final int RESERVED_FILES = 256;
     /** How long the other side may read nothing in the middle of a message that is sent in parts. */
     public static final int STALL_LIMIT_MS = 300_000;
-    /** How long a TLS handshake may take. */
-    public static final int TLS_HANDSHAKE_LIMIT_MS = 10_000;
+    /** How long the other side may take to send the first bytes of a TLS handshake. */
+    public static final int TLS_SILENCE_LIMIT_MS = 10_000;
+    /** How long the whole handshake may take. A starting server with a twentieth of a core can need more than 10 s. */
+    public static final int TLS_HANDSHAKE_LIMIT_MS = 30_000;
     /** Connections that the kernel may hold ready before they are accepted. It lowers this to net.core.somaxconn. */
     public static final int BACKLOG_LIMIT = 65_535;
 

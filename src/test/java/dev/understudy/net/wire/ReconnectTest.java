@@ -162,6 +162,21 @@ class ReconnectTest {
     }
 
     @Test
+    void aPauseOfThisProcessDoesNotCountAsSilence() {
+        Reconnect reconnect = active(5000);
+        reconnect.connecting(nowMs);
+        nowMs += 60_000;
+        assertEquals(Action.NONE, reconnect.run(nowMs));
+        assertEquals(nowMs + 1000, reconnect.deadlineMs());
+        reconnect.connected(nowMs);
+        nowMs += 60_000;
+        assertEquals(Action.PROBE, reconnect.run(nowMs));
+        nowMs += 60_000;
+        assertEquals(Action.NONE, reconnect.run(nowMs));
+        assertEquals(Action.DISCONNECT, atDeadline(reconnect, 5000));
+    }
+
+    @Test
     void anyActivityPutsTheProbeOff() {
         Reconnect reconnect = active(5000);
         connect(reconnect);

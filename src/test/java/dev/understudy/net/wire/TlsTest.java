@@ -16,6 +16,8 @@ import dev.understudy.net.tls.TlsSettings.TrustBootstrap;
 import dev.understudy.net.tls.TlsSettings.TrustFile;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,6 +179,21 @@ class TlsTest {
             assertNull(silent.receive());
             wire.awaitLog("SSL_accept: handshake timed out after 10000ms ");
             Waiting.until("both to be gone", () -> listener.connectionCount() == 0);
+        }
+    }
+
+    @Test
+    void aServerThatSaysNothingIsGivenUpBeforeAClientThatHasBegun() throws IOException {
+        try (Listener listener = listen(files.settings("server", "ca"));
+                RawClient slow = RawClient.tcp(listener.boundPort());
+                ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            slow.send(new byte[] {22, 3, 1});
+            expectServed(files.client(listener.boundPort(), "client", caOption("ca")));
+            try (Connector connector = connect(wire.loops, files.settings("client", "ca"), silent.getLocalPort())) {
+                Waiting.until("a failure", () -> connector.status().lastError() != null);
+                assertEquals("Connection timed out", connector.status().lastError());
+            }
+            assertEquals(1, listener.connectionCount());
         }
     }
 

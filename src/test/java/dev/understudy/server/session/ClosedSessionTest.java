@@ -41,13 +41,19 @@ class ClosedSessionTest {
             }));
             try (JsonRpcClient client = relay.connect()) {
                 client.request("transact", Json.of("['T',{'op':'insert','table':'a','row':{'k':1}}]"));
-                Forwarded forwarded = lost.join();
-                Waiting.until("the request to be garbage", () -> {
-                    System.gc();
-                    return forwarded.request().refersTo(null);
-                });
-                Reference.reachabilityFence(forwarded.session());
+                awaitGarbage(lost.join());
             }
+        }
+    }
+
+    private static void awaitGarbage(Forwarded forwarded) {
+        try {
+            Waiting.until("the request to be garbage", () -> {
+                System.gc();
+                return forwarded.request().refersTo(null);
+            });
+        } finally {
+            Reference.reachabilityFence(forwarded.session());
         }
     }
 }

@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 
 /** Decides where the writes of one copy's clients go, and takes those of its backups while it is active. Used on the database's writer. */
 public final class Forwarder implements OutgoingTransactions.Route {
+    /** How often {@link #review} must be called while anything happens. Otherwise twice a second is enough. */
+    public static final int REVIEW_PERIOD_MS = 100;
+
     /** Writes wait this long for an active server. Then the backup is read-only until it has one. */
     private static final int WAIT_LIMIT_MS = 5_000;
     /** How long a term may take to settle. Then the clients with unanswered transactions are disconnected. */
@@ -57,7 +60,7 @@ public final class Forwarder implements OutgoingTransactions.Route {
         return isForwarding;
     }
 
-    /** Call this at least twice a second, and whenever the copy's service has changed, before the next transaction is executed. */
+    /** Also call this whenever the copy's service has changed, before the next transaction is executed. */
     public void review() {
         if (isClosed) {
             return;

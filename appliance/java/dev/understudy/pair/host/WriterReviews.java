@@ -1,6 +1,7 @@
 package dev.understudy.pair.host;
 
 import dev.understudy.base.timer.IdleTimer;
+import dev.understudy.pair.forward.Forwarder;
 import dev.understudy.serve.transact.Writer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The periodic work on one database's writer: its index, its forwarded writes and locks, and reads that wait. It shares one timer. Thread-safe. */
 final class WriterReviews {
-    private static final int PERIOD_MS = 100;
+    private static final int PERIOD_MS = Forwarder.REVIEW_PERIOD_MS;
     private static final int IDLE_PERIOD_MS = 500;
 
     private final List<Runnable> reviews = new CopyOnWriteArrayList<>();

@@ -32,6 +32,7 @@ import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.forward.IncomingTransactions;
 import dev.understudy.serve.forward.OutgoingTransactions;
 import dev.understudy.serve.forward.SharedLocks;
+import dev.understudy.serve.forward.WaitingMessages;
 import dev.understudy.serve.role.MemberCondition;
 import dev.understudy.serve.role.RoleChange;
 import dev.understudy.serve.transact.DatabaseOwner;
@@ -55,7 +56,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +100,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
     private final int waitingLimitBytes;
     private final Semaphore waiting;
     private final Account waitingEntries;
+    private final WaitingMessages waitingMessages;
     private volatile BacklogThreshold backlogThreshold = BacklogThreshold.DEFAULT;
     /** Whether the contents are known; used by the thread that tells of the log. */
     private boolean isLoaded;
@@ -124,6 +125,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         this.waitingLimitBytes = Math.clamp(execution.budget().partMinBytes() / 4, 1, WAITING_LIMIT_BYTES);
         this.waiting = new Semaphore(waitingLimitBytes);
         this.waitingEntries = execution.budget().open();
+        this.waitingMessages = new WaitingMessages(execution.budget(), writer::run);
         this.supervisor = new MemberSupervisor(directory(), new SupervisorOwner());
         this.electionTimer = new ElectionTimer(file, supervisor, means.background());
         this.membership = new ClusterMembership(new MembershipOwner(), self, supervisor, means, execution.timer());
@@ -452,12 +454,12 @@ final class ClusterHost implements LogListener, AutoCloseable {
         reader.beginObject();
         ClusterMessage message = reader.nextMember() ? ClusterMessage.of(reader.name()) : null;
         return switch (message) {
-            case TRANSACTIONS -> onWriter(() -> incoming.take(reader) ? ClusterMessage.YES : ClusterMessage.NO);
-            case ANSWERS -> onWriter(() -> {
+            case TRANSACTIONS -> waitingMessages.answer(text, () -> incoming.take(reader) ? ClusterMessage.YES : ClusterMessage.NO);
+            case ANSWERS -> waitingMessages.answer(text, () -> {
                 outgoing.answered(reader);
                 return ClusterMessage.YES;
             });
-            case CANCEL -> onWriter(() -> {
+            case CANCEL -> waitingMessages.answer(text, () -> {
                 incoming.cancel(reader);
                 return ClusterMessage.YES;
             });
@@ -478,10 +480,6 @@ final class ClusterHost implements LogListener, AutoCloseable {
             case JOIN, REMOVE, LISTEN, MOVE -> membership.asked(message, reader, text);
             case null -> CompletableFuture.completedFuture(ClusterMessage.NO);
         };
-    }
-
-    private CompletableFuture<byte[]> onWriter(Supplier<byte[]> answer) {
-        return CompletableFuture.supplyAsync(answer, writer::run);
     }
 
     @Override
@@ -533,7 +531,7 @@ final class ClusterHost implements LogListener, AutoCloseable {
         @Override
         public void restart() throws IOException, InterruptedException {
             // What the log has told already must have been taken in, as it is not told again.
-            onWriter(() -> null).join();
+            CompletableFuture.runAsync(() -> { }, writer::run).join();
             membership.restart();
         }
 

@@ -1,11 +1,7 @@
 package dev.understudy.pair.host;
 
-import dev.understudy.base.memory.Account;
-import dev.understudy.base.memory.HeapRegions;
 import dev.understudy.base.memory.MemoryBudget;
-import dev.understudy.base.memory.Use;
 import dev.understudy.data.json.JsonReader;
-import dev.understudy.net.wire.WireLimits;
 import dev.understudy.pair.forward.Barrier;
 import dev.understudy.pair.forward.Forwarder;
 import dev.understudy.pair.forward.ForwardingCopy;
@@ -14,6 +10,7 @@ import dev.understudy.pair.peering.PeerIdentity;
 import dev.understudy.pair.peering.Peers;
 import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.forward.SharedLocks;
+import dev.understudy.serve.forward.WaitingMessages;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleStatus;
@@ -42,8 +39,7 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
     private final Peers peers;
     private final SharedLocks locks;
     private final WorkerThreads threads;
-    /** The messages of other servers that wait for the writer. */
-    private final Account waiting;
+    private final WaitingMessages waiting;
     private final String origin = PeerIdentity.random();
     private final Forwarder forwarder = new Forwarder(this, new RandomUuids().nextHigh());
     private final Runnable review = forwarder::review;
@@ -62,7 +58,7 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
         this.peers = peers;
         this.locks = locks;
         this.threads = threads;
-        this.waiting = threads.budget().open();
+        this.waiting = new WaitingMessages(threads.budget(), this::run);
     }
 
     synchronized void start() {
@@ -93,33 +89,16 @@ final class PairForwarding implements ForwardingCopy, SharedLocks.Decider {
         return view.takesWrites;
     }
 
-    /**
-     * Answers a message of another server. The reader is at its value. The sender repeats a message that stays unanswered, so a long one is dropped while
-     * too much waits for the writer. Its failure is reported only in its turn, or the next repeat would come at once.
-     */
+    /** Answers a message of another server. The reader is at its value. */
     CompletableFuture<byte[]> answer(ServerId from, String word, JsonReader value) {
-        long bytes = value.text().length + HeapRegions.wastedBytes(value.text().length);
-        if (bytes > WireLimits.THROTTLED_BYTES && waiting.bytes() > budget().partBytes()) {
-            return CompletableFuture.supplyAsync(() -> {
-                throw new RejectedExecutionException("too many messages wait for the writer");
-            }, this::run);
-        }
-        waiting.add(Use.WORK, bytes);
-        return CompletableFuture.supplyAsync(() -> {
-            waiting.add(Use.WORK, -bytes);
-            return answerNow(from, word, value);
-        }, this::run);
-    }
-
-    private byte[] answerNow(ServerId from, String word, JsonReader value) {
-        return switch (word) {
+        return waiting.answer(value.text(), () -> switch (word) {
             case ForwardMessage.LOCKS -> locks.take(this, value);
             case ForwardMessage.HOLDERS -> {
                 locks.ask();
                 yield ForwardMessage.verdict(true);
             }
             default -> forwarder.answer(from.name(), word, value);
-        };
+        });
     }
 
     @Override

@@ -109,7 +109,8 @@ public final class PairProbes {
     /** Null for a UNIX socket, whose server {@link #unprobed} finds. */
     private Profile probePartner(String database, String remote, ConnectionTests tests) throws IOException {
         ServerId server = participations.peers().connectedAt(remote);
-        Profile profile = server == null || remote.startsWith("unix:") ? null : inquiry.apply(message -> participations.peers().call(database, server, message));
+        Profile profile = server == null || remote.startsWith("unix:") ? null
+                : inquiry.apply(message -> participations.peers().call(database, server, message));
         tests.run(remote, profile, () -> RemoteProbe.inquire("the partner", remote, tls));
         return profile;
     }

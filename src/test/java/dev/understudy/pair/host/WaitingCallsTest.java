@@ -2,7 +2,6 @@ package dev.understudy.pair.host;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,12 +57,11 @@ class WaitingCallsTest {
                 repeats = Stream.generate(() -> call(server, message)).limit(budget.limitBytes() / LONG_BYTES).toList();
                 shortOne = call(server, answers(1));
                 assertTrue(budget.bytes(Use.WORK) >= budget.partBytes() && budget.bytes(Use.WORK) < budget.singleLimitBytes());
-                assertFalse(repeats.getLast().isDone(), "an early refusal would only bring the next repeat sooner");
+                assertThrows(CompletionException.class, repeats.getLast()::join);
             } finally {
                 mayContinue.complete(null);
             }
             assertArrayEquals(ForwardMessage.verdict(true), repeats.getFirst().join());
-            assertThrows(CompletionException.class, repeats.getLast()::join);
             assertArrayEquals(ForwardMessage.verdict(true), shortOne.join());
             assertArrayEquals(ForwardMessage.verdict(true), call(server, message).join());
             assertEquals(0, budget.bytes(Use.WORK));

@@ -55,10 +55,11 @@ final class Trio implements AutoCloseable {
 
     private SharedNetwork network(String name, int port, byte[] secret) {
         return networks.computeIfAbsent(name, _ -> {
-            SharedNetwork network = new SharedNetwork(new Address("tcp:127.0.0.1:" + port), SecretKeys.of(() -> List.of(secret), "group"), (_, _, bytes) -> bytes);
+            Address own = new Address("tcp:127.0.0.1:" + port);
+            SharedNetwork network = new SharedNetwork(own, SecretKeys.of(() -> List.of(secret), "group"), (_, _, bytes) -> bytes);
             network.open();
             // As when the members of a group greet each other.
-            networks.values().forEach(other -> other.link(new Address("tcp:127.0.0.1:" + port)).hurry());
+            networks.values().forEach(other -> other.link(own).hurry());
             return network;
         });
     }

@@ -111,7 +111,8 @@ public final class Rehearsal {
             for (Daemon server : List.of(member, other)) {
                 List<String> arguments = new ArrayList<>(group.options(server.name()));
                 arguments.addAll(List.of(writeDatabase(server.name() + ".db").toString(), "--remote=punix:" + server.socket(),
-                        "--remote=ptcp:" + Group.freePort() + ":127.0.0.1", "--failover=vote", "--sync-from=group"));
+                        "--remote=ptcp:" + Group.freePort() + ":127.0.0.1", "--failover=vote", "--sync-from=group",
+                        "--pair-model=clustered", "--forward-writes", "--archive"));
                 server.start("ovsdb-server", arguments);
             }
             changePlaces(member, other);

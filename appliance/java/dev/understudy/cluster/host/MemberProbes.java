@@ -47,7 +47,7 @@ final class MemberProbes {
         Object place = address.isUnix() ? address : Probe.reach(name, peer.address(), () -> HostNames.resolve(address.host()));
         byte[] answer = Probe.reach(name, peer.address(), () -> member.query(peer.id(), ClusterMessage.PROFILE.alone()).join());
         Profile profile = Profile.decode(new String(answer, StandardCharsets.UTF_8));
-        tests.run(peer.address(), List.of(place, profile.settings()), () -> {
+        tests.repeat(peer.address(), List.of(place, profile.settings()), () -> {
             try (MemberClient client = new MemberClient(member.settings())) {
                 Probe.reach(name, peer.address(), () -> client.ask(peer.id(), peer.address(), ClusterMessage.PROFILE.alone()));
             }

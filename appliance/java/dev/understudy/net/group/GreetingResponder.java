@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 final class GreetingResponder implements SharedNetwork.Owner {
     private final GroupSettings settings;
     private final Roster roster;
-    private final RepeatedWarnings warnings;
+    private final GroupLog log;
     private final Supplier<String> profile;
     private final Consumer<String> onGreeting;
 
@@ -26,10 +26,10 @@ final class GreetingResponder implements SharedNetwork.Owner {
     private byte[] heartbeat;
 
     /** @param onGreeting gets the name of a member that has connected */
-    GreetingResponder(GroupSettings settings, Roster roster, RepeatedWarnings warnings, Supplier<String> profile, Consumer<String> onGreeting) {
+    GreetingResponder(GroupSettings settings, Roster roster, GroupLog log, Supplier<String> profile, Consumer<String> onGreeting) {
         this.settings = settings;
         this.roster = roster;
-        this.warnings = warnings;
+        this.log = log;
         this.profile = profile;
         this.onGreeting = onGreeting;
     }
@@ -67,7 +67,7 @@ final class GreetingResponder implements SharedNetwork.Owner {
             throw refusal(greeting, "another process is already running as member " + greeting.name()
                     + "; if this persists, give each member its own --server-name");
         }
-        warnings.settle("refused " + greeting.name());
+        log.settle("refused " + greeting.name());
         // The caller need not send anything more. If it has gone, writing the heartbeats fails.
         from.allowSilence();
         synchronized (this) {
@@ -80,7 +80,7 @@ final class GreetingResponder implements SharedNetwork.Owner {
     }
 
     private IOException refusal(Greeting greeting, String reason) {
-        warnings.about("refused " + greeting.name(), "refused group member " + greeting.name() + ": " + reason);
+        log.about("refused " + greeting.name(), "refused group member " + greeting.name() + ": " + reason);
         return new IOException(reason);
     }
 
@@ -88,10 +88,10 @@ final class GreetingResponder implements SharedNetwork.Owner {
         List<String> lacking = settings.list().stream().filter(member -> !greeting.members().contains(member)).toList();
         List<String> extra = greeting.members().stream().filter(member -> !settings.list().contains(member)).toList();
         if (lacking.isEmpty() && extra.isEmpty()) {
-            warnings.settle("list of " + greeting.name());
+            log.settle("list of " + greeting.name());
             return;
         }
-        warnings.about("list of " + greeting.name(), "member " + greeting.name() + " has a different --group:"
+        log.about("list of " + greeting.name(), "member " + greeting.name() + " has a different --group:"
                 + (lacking.isEmpty() ? "" : " it lacks " + String.join(",", lacking))
                 + (lacking.isEmpty() || extra.isEmpty() ? "" : " and")
                 + (extra.isEmpty() ? "" : " it has " + String.join(",", extra)) + "; give all members the same --group");

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's membership. One thread updates the roster and calls the listeners. Another sends the heartbeats and runs the failure detector, and waits
- * for nothing, not even for the log.
+ * This server's membership. One thread updates the roster and calls the listeners. Another sends the heartbeats and runs the failure detector, whatever
+ * the listeners do.
  */
 public final class Group implements GroupView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("group");
@@ -46,7 +46,7 @@ public final class Group implements GroupView, AutoCloseable {
     private final SecretFiles secretFiles;
     private final Secret secret;
     private final Credentials credentials;
-    private final RepeatedWarnings warnings = new RepeatedWarnings();
+    private final GroupLog log = new GroupLog((level, text) -> LOG.atLevel(level).log("{}", text));
     private final Supplier<Publication> source;
     private final Roster roster;
     private final GreetingResponder responder;
@@ -67,8 +67,8 @@ public final class Group implements GroupView, AutoCloseable {
         this.secretFiles = new SecretFiles(settings.secret());
         this.secret = new Secret(secretFiles::secrets);
         this.credentials = SecretKeys.of(secretFiles::secrets, "group");
-        this.roster = new Roster(settings, run, System::currentTimeMillis);
-        this.responder = new GreetingResponder(settings, roster, warnings, () -> profile.get(), this::greetedBy);
+        this.roster = new Roster(settings, run, System::currentTimeMillis, log);
+        this.responder = new GreetingResponder(settings, roster, log, () -> profile.get(), member -> link(member).hurry());
         this.network = new SharedNetwork(settings.own().address(), credentials, responder);
     }
 
@@ -103,7 +103,7 @@ public final class Group implements GroupView, AutoCloseable {
     private void begin() {
         FailureDetector detector = new FailureDetector(settings, this::silent);
         for (MemberAddress member : settings.others()) {
-            network.link(member.address()).keep(new MemberWatch(member, greeting(member), roster, this::update, detector, warnings, network::reportEnd));
+            network.link(member.address()).keep(new MemberWatch(member, greeting(member), roster, this::update, detector, log, network::reportEnd));
         }
         publishNow();
         publications.start();
@@ -113,8 +113,10 @@ public final class Group implements GroupView, AutoCloseable {
         }, FailureDetector.HEARTBEAT_MS, FailureDetector.HEARTBEAT_MS, TimeUnit.MILLISECONDS);
     }
 
+    /** A member that is answering this one's first handshake is slow, not silent. */
     private void silent(String member) {
-        if (!roster.missing(member).contains(self())) {
+        boolean isArriving = roster.member(member).presence() == Presence.UNSEEN && link(member).hasAnswered();
+        if (!isArriving && !roster.missed().contains(member)) {
             update(() -> roster.suspected(new Suspicion(member, Suspicion.Cause.SILENT)));
         }
     }
@@ -123,8 +125,8 @@ public final class Group implements GroupView, AutoCloseable {
         return new Greeting(settings.name(), run, settings.list(), recipient.name());
     }
 
-    private void greetedBy(String member) {
-        network.link(roster.member(member).address().address()).hurry();
+    private SharedLink link(String member) {
+        return network.link(roster.member(member).address().address());
     }
 
     /** Changes the roster on its thread. The others learn at once if this member now misses other members. */

@@ -26,21 +26,21 @@ final class MemberWatch implements SharedLink.Observer {
     private final Roster roster;
     private final Executor rosterThread;
     private final FailureDetector detector;
-    private final RepeatedWarnings warnings;
+    private final GroupLog log;
     private final Runnable onEnd;
 
     /** The last heartbeat; null if there was none since the address last refused a connection. */
     private byte[] last;
 
     /** @param onEnd run when the member's process seems to have ended */
-    MemberWatch(MemberAddress member, Greeting greeting, Roster roster, Executor rosterThread, FailureDetector detector, RepeatedWarnings warnings,
+    MemberWatch(MemberAddress member, Greeting greeting, Roster roster, Executor rosterThread, FailureDetector detector, GroupLog log,
             Runnable onEnd) {
         this.member = member;
         this.greeting = GroupCodec.encode(greeting);
         this.roster = roster;
         this.rosterThread = rosterThread;
         this.detector = detector;
-        this.warnings = warnings;
+        this.log = log;
         this.onEnd = onEnd;
     }
 
@@ -58,7 +58,7 @@ final class MemberWatch implements SharedLink.Observer {
 
     private void answered(SharedConnection connection, String name) {
         if (name.equals(member.name())) {
-            warnings.settle(member.name());
+            log.settle(member.name());
             connection.limitSilence(REDIAL_AFTER_MS);
         } else {
             connection.close(new ProtocolException(GreetingResponder.wrongMember(name)));
@@ -101,6 +101,6 @@ final class MemberWatch implements SharedLink.Observer {
     }
 
     private void warn(String text) {
-        rosterThread.execute(() -> warnings.about(member.name(), text));
+        log.about(member.name(), text);
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** What is known of each member, and the listeners to changes of it. One thread changes it, and any may read it. */
 final class Roster {
@@ -18,6 +19,7 @@ final class Roster {
 
     private final GroupSettings settings;
     private final LongSupplier wallMs;
+    private final GroupLog log;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
     private final List<GroupListener> listeners = new ArrayList<>();
     private volatile Map<String, ActiveServer> actives = Map.of();
@@ -38,7 +40,8 @@ final class Roster {
     }
 
     /** @param wallMs the time in milliseconds of the UNIX epoch */
-    Roster(GroupSettings settings, long ownRun, LongSupplier wallMs) {
+    Roster(GroupSettings settings, long ownRun, LongSupplier wallMs, GroupLog log) {
+        this.log = log;
         this.settings = settings;
         this.wallMs = wallMs;
         for (MemberAddress address : settings.members()) {
@@ -93,11 +96,11 @@ final class Roster {
         Entry old = entries.get(name);
         Presence presence = heartbeat.isLeaving() ? Presence.LEFT : Presence.PRESENT;
         if (presence == Presence.LEFT && old.member.presence() != presence) {
-            LOG.info("member {} has left", name);
+            log.write(Level.INFO, "member " + name + " has left");
         } else if (presence == Presence.PRESENT && old.run != heartbeat.run()) {
-            LOG.info("member {} has joined the group ({})", name, old.member.address().place());
+            log.write(Level.INFO, "member " + name + " has joined the group (" + old.member.address().place() + ")");
         } else if (presence == Presence.PRESENT && !old.isPresent()) {
-            LOG.info("member {} is responding again", name);
+            log.write(Level.INFO, "member " + name + " is responding again");
         }
         replace(new Entry(publishing(with(old.member, presence), heartbeat.publication()), heartbeat.run(), heartbeat.missed(), null));
     }
@@ -118,7 +121,7 @@ final class Roster {
             replace(new Entry(old.member, old.run, old.missed, suspicion.cause()));
             return;
         }
-        LOG.warn("member {} {}; see \"understudy status\"", suspicion.member(), suspicion.cause().text());
+        log.write(Level.WARN, "member " + suspicion.member() + " " + suspicion.cause().text() + "; see \"understudy status\"");
         // First, so that a listener knows the cause when it learns of the change.
         tellAll(listener -> listener.suspected(suspicion));
         replace(new Entry(with(old.member, Presence.SUSPECTED), old.run, old.missed, suspicion.cause()));

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -30,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLHandshakeException;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +61,9 @@ final class Link implements Closeable {
 
     static final int NO_LIMIT = Integer.MAX_VALUE;
 
+    /** A slow process's kernel answers these probes, and a host that has restarted resets the connection. So long limits wait only for a live process. */
+    private static final int KEEPALIVE_SECONDS = 2;
+
     /** Later versions are to speak as the lower of the two. */
     private static final byte VERSION = 1;
     /** Three are used, and the rest are zero. */
@@ -81,6 +86,7 @@ final class Link implements Closeable {
     private DataInputStream in;
     private OutputStream out;
     private volatile TlsChannel tls;
+    private volatile boolean isGreeted;
 
     record Frame(int kind, byte[] body) {}
 
@@ -142,6 +148,10 @@ final class Link implements Closeable {
     /** @param credentials null for no TLS */
     void greet(Credentials credentials) throws IOException {
         TcpOptions.apply(channel);
+        if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true).setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS)
+                    .setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
+        }
         out.write(Arrays.copyOf(new byte[] {GREETING, VERSION, (byte) (credentials == null ? 0 : 1)}, GREETING_BYTES));
     }
 
@@ -158,6 +168,7 @@ final class Link implements Closeable {
     void begin(Credentials credentials, boolean isCaller) throws IOException {
         byte[] rest = new byte[GREETING_BYTES - 1];
         in.readFully(rest);
+        isGreeted = true;
         if ((rest[1] == 0) != (credentials == null)) {
             throw new SSLHandshakeException(credentials == null ? "the peer requires a secret or a certificate" : "the peer has no secret or certificate");
         }
@@ -213,6 +224,10 @@ final class Link implements Closeable {
         }
         silentMs.set(0);
         return new Frame(kind, body);
+    }
+
+    boolean isGreeted() {
+        return isGreeted;
     }
 
     boolean isOpen() {

@@ -92,7 +92,11 @@ public final class SharedConnection {
             }
             writing = new CompletableFuture<>();
         }
-        writer.execute(this::writeAll);
+        try {
+            writer.execute(this::writeAll);
+        } catch (OutOfMemoryError noThread) {
+            stopWriting(new IOException(noThread.getMessage(), noThread));
+        }
     }
 
     private void writeAll() {
@@ -101,9 +105,15 @@ public final class SharedConnection {
                 link.write(frame.kind(), frame.body());
             }
         } catch (IOException e) {
-            close(e);
-            sent().complete(null);
+            stopWriting(e);
+        } catch (RuntimeException e) {
+            stopWriting(new IOException(e.toString(), e));
         }
+    }
+
+    private void stopWriting(IOException reason) {
+        close(reason);
+        sent().complete(null);
     }
 
     /** Completes when all that was sent so far is written, or the connection has failed. */

@@ -58,6 +58,11 @@ public final class SharedLink implements Closeable {
         return isRefused;
     }
 
+    /** Whether the other side has begun the handshake of the present connection. */
+    public synchronized boolean hasAnswered() {
+        return link != null && link.isOpen() && link.isGreeted();
+    }
+
     /** Blocks until the answer has come, or the call's time limit has passed. */
     public byte[] call(Call call, byte[] request) throws IOException {
         return await(call, request(call, request));

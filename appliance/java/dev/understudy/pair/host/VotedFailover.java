@@ -43,6 +43,9 @@ import java.util.function.Supplier;
  * the group tells. Any thread may call.
  */
 final class VotedFailover implements SharedRegisters {
+    /** Two of an idle active server's heartbeats. The group reports a new active server sooner. */
+    private static final long LOOK_MS = 1_000;
+
     /** For how long the result of a probe of this server's disk counts. */
     private static final long PROBE_VALID_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -107,7 +110,7 @@ final class VotedFailover implements SharedRegisters {
 
     @Override
     public Timeouts timing() {
-        return Timeouts.DEFAULT.withLease(VotedRegisters.LEASE_MS);
+        return Timeouts.DEFAULT.withLease(VotedRegisters.LEASE_MS).withLook(LOOK_MS);
     }
 
     @Override

@@ -40,8 +40,8 @@ import org.slf4j.event.Level;
 public final class Participation implements CopyEvents {
     /** How often the participant is told the time. */
     private static final int TICK_MS = 50;
-    /** The same while nothing happens but heartbeats. A little longer than their period, so that each tick sends one. */
-    private static final int IDLE_TICK_MS = 300;
+    /** The same while nothing happens but heartbeats, of which each tick then sends one. */
+    private static final int IDLE_TICK_MS = 500;
     /** A tick that is later than this shows that the process has paused. */
     private static final int PAUSE_MIN_MS = 200;
     /** After what time facts that could not be saved are saved again. */

@@ -20,6 +20,10 @@ import java.util.TreeSet;
  * waits for the servers of both values (rule 4), so it need not know whether the proposal was accepted in order to be safe.
  */
 final class ActiveRole implements Role {
+    /** While the backups renew the lease, the register is read only to learn of a forced promotion. Without its answer they renew it for a limited time. */
+    private static final int ASK_EVERY_LEASES = 3;
+    private static final int UNREGISTERED_LIMIT_LEASES = 10;
+
     private final ParticipantState self;
     private final Set<ServerId> connected;
     /** Where this epoch begins: what came before may have been acknowledged, whether this server knows of it or not. */
@@ -36,6 +40,8 @@ final class ActiveRole implements Role {
     /** When it was proposed for the first time. */
     private long waitingSinceMs;
     /** When the register was asked that last confirmed this epoch. */
+    private long registeredMs;
+    /** When the lease was last renewed: at that time, or later by the backups. */
     private long confirmedMs;
     private long askedMs;
     private long heartbeatMs;
@@ -68,6 +74,7 @@ final class ActiveRole implements Role {
         this.inherited = wasActive && self.released() < begin - 1 ? self.released() : begin;
         this.followers = new Followers(self, true);
         this.register = register;
+        this.registeredMs = confirmedMs;
         this.confirmedMs = confirmedMs;
         this.askedMs = nowMs;
         this.waitingSinceMs = nowMs; // How far all in sync have come was said with the promotion.
@@ -125,6 +132,9 @@ final class ActiveRole implements Role {
             case Event.Received(ServerId from, Message.Follow question) when question.isPromoting() && proposed != null -> this;
             case Event.Received(ServerId from, Message message) -> {
                 followers.hear(from, message, nowMs);
+                if (message instanceof Message.Held) {
+                    renewByBackups(nowMs);
+                }
                 yield this;
             }
             case Event.Answered(Register current, long asked) -> answered(current, asked, nowMs);
@@ -205,7 +215,8 @@ final class ActiveRole implements Role {
             followers.feed();
             connected.forEach(followers::tell);
         }
-        if (self.timing.leaseMs() > 0 && nowMs - askedMs >= self.timing.leaseMs() / 3) {
+        long leaseMs = self.timing.leaseMs();
+        if (leaseMs > 0 && (nowMs - Math.max(askedMs, confirmedMs) >= leaseMs / 3 || nowMs - askedMs >= ASK_EVERY_LEASES * leaseMs)) {
             askedMs = nowMs;
             self.add(new Effect.ReadRegister());
         }
@@ -366,6 +377,7 @@ final class ActiveRole implements Role {
             self.learn(register);
         }
         if (current.epoch().equals(register.epoch())) {
+            registeredMs = Math.max(registeredMs, asked);
             confirmedMs = Math.max(confirmedMs, asked);
         } else if (current.version() == 0 && asked >= sinceMs && isConfirmed(nowMs) && !isLeaving()) {
             return PromotingRole.refill(self, connected, current, nowMs);
@@ -464,7 +476,20 @@ final class ActiveRole implements Role {
         watchBackups();
     }
 
-    /** Whether the register has confirmed this epoch not too long ago. */
+    /**
+     * Voters promote only a server that is in sync, so none is active elsewhere while all of those follow this one. Their heartbeats then renew the lease, and
+     * slow voters stop no write. A lease that has run out needs the register, because a report may have waited through a pause of this process.
+     */
+    private void renewByBackups(long nowMs) {
+        if (self.hasVoters() && !(self.policy() instanceof CommitPolicy.Async) && isConfirmed(nowMs)
+                && nowMs - registeredMs < UNREGISTERED_LIMIT_LEASES * self.timing.leaseMs()) {
+            register.inSync().stream().filter(server -> !server.equals(self.id)).map(followers::of)
+                    .mapToLong(follower -> follower.isStreaming && !follower.isComparing ? follower.heardMs : Long.MIN_VALUE).min()
+                    .ifPresent(heardMs -> confirmedMs = Math.max(confirmedMs, heardMs));
+        }
+    }
+
+    /** Whether the lease lasts. */
     private boolean isConfirmed(long nowMs) {
         return self.timing.leaseMs() == 0 || nowMs - confirmedMs < self.timing.leaseMs();
     }

@@ -195,6 +195,11 @@ final class ParticipantState {
         return settings.beginning().isAlone();
     }
 
+    /** Whether voters keep the register, and decide on failovers. */
+    boolean hasVoters() {
+        return settings.beginning() == InitialRole.REGISTERED;
+    }
+
     /** Whether somebody has ended the latest epoch that this server knows of, its own, and nobody was promoted since. */
     boolean isDemoted() {
         return facts.demoted();

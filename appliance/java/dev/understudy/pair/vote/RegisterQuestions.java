@@ -37,6 +37,12 @@ final class RegisterQuestions implements AutoCloseable {
     /** After this time nobody waits for the answer any more: whoever asked asks again. */
     private static final long QUESTION_LIMIT_MS = 5_000;
 
+    /**
+     * After this many pauses, a question goes to other voters only after each as many more, unless the voter here learns of a leader. The others rarely know
+     * more, and asking them would slow their election.
+     */
+    private static final int GUESS_EVERY_PAUSES = 5;
+
     /** A voter that owes this many late answers gets no more questions. Each would only add to its load. */
     private static final int OVERDUE_LIMIT_QUESTIONS = 2;
 
@@ -72,9 +78,15 @@ final class RegisterQuestions implements AutoCloseable {
         /** How often it was asked. */
         int attempts;
 
+        private int pauses;
+
         Question(byte[] command, Consumer<Map<String, Register>> answer) {
             this.command = command;
             this.answer = answer;
+        }
+
+        long pauseMs() {
+            return Math.min(PAUSE_MS * ++pauses, PAUSE_MAX_MS);
         }
 
         void end(Map<String, Register> registers) {
@@ -106,7 +118,12 @@ final class RegisterQuestions implements AutoCloseable {
             return;
         }
         RegisterVoter own = self.get();
-        Attempt attempt = new Attempt(question, ++question.attempts, target(own));
+        String target = target(own, question);
+        if (target == null) {
+            later(question.pauseMs(), () -> attempt(question));
+            return;
+        }
+        Attempt attempt = new Attempt(question, ++question.attempts, target);
         CompletableFuture<MemberClient.Answer> sent = send(attempt, own);
         sent.whenComplete((reply, failure) -> later(0, () -> replied(attempt, reply, failure)));
         later(NEXT_AFTER_MS, () -> {
@@ -146,13 +163,18 @@ final class RegisterQuestions implements AutoCloseable {
         return Optional.ofNullable(addresses.get(voter)).or(() -> Optional.ofNullable(self.get()).map(own -> own.voters().get(voter)));
     }
 
-    /** The voter in this process knows best who leads; then whoever is remembered; then one after the other. */
-    private String target(RegisterVoter own) {
+    /** The voter in this process knows best who leads; then whoever is remembered; then one after the other. Null to wait for the first. */
+    private String target(RegisterVoter own, Question question) {
         if (leader != null) {
             return leader;
         }
         String known = own == null ? null : own.leader();
-        return known != null && !known.equals(silent) ? known : voters.get(Math.floorMod(next, voters.size()));
+        if (known != null && !known.equals(silent)) {
+            return known;
+        } else if (own != null && question.pauses > GUESS_EVERY_PAUSES && question.pauses % GUESS_EVERY_PAUSES != 0) {
+            return null;
+        }
+        return known != null && next % 2 == 0 ? known : voters.get(Math.floorMod(known == null ? next : next / 2, voters.size()));
     }
 
     private void replied(Attempt attempt, MemberClient.Answer reply, Throwable failure) {
@@ -188,11 +210,13 @@ final class RegisterQuestions implements AutoCloseable {
     }
 
     private void again(Question question, String named) {
+        // A late failure of the last attempt must not begin a second series.
+        question.attempts++;
         leader = named;
         if (named == null) {
             next++;
         }
-        later(Math.min(PAUSE_MS * question.attempts, PAUSE_MAX_MS), () -> attempt(question));
+        later(question.pauseMs(), () -> attempt(question));
     }
 
     private void later(long ms, Runnable action) {

@@ -250,6 +250,7 @@ public final class VotedRegisters implements AutoCloseable {
             if (!voter.isJoining()) {
                 leadership.look(voter, nowMs());
                 greetLeader();
+                upkeep.updatePorts(voter.member());
                 upkeep.removeReplaced(voter.voters());
             }
         } catch (IOException | RuntimeException e) {

@@ -2,7 +2,7 @@ package dev.understudy.pair.vote;
 
 import dev.understudy.cluster.raft.MemberClient;
 import dev.understudy.net.rpc.Address;
-import dev.understudy.serve.readiness.Probe;
+import dev.understudy.net.socket.SystemErrors;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,7 +22,7 @@ record VoterCensus(VoteSettings settings) {
         try (MemberClient client = connect()) {
             return client.info(voter, address);
         } catch (IOException e) {
-            throw Probe.unreachable("voter " + voter, new Address(address).target(), e);
+            throw new IOException("cannot reach voter " + voter + " at " + new Address(address).target() + ": " + SystemErrors.text(e), e);
         }
     }
 

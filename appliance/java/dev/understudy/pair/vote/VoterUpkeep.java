@@ -2,6 +2,8 @@ package dev.understudy.pair.vote;
 
 import dev.understudy.cluster.raft.Member;
 import dev.understudy.cluster.raft.MemberClient;
+import dev.understudy.cluster.raft.MemberSet;
+import dev.understudy.net.rpc.Address;
 import dev.understudy.serve.readiness.Probe;
 import dev.understudy.serve.role.Remedy;
 import java.io.IOException;
@@ -9,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +32,7 @@ public final class VoterUpkeep {
 
     private final VoteSettings settings;
     private final VotedRegisters registers;
-    private final AtomicBoolean isRemoving = new AtomicBoolean();
+    private final AtomicBoolean isChanging = new AtomicBoolean();
 
     VoterUpkeep(VoteSettings settings, VotedRegisters registers) {
         this.settings = settings;
@@ -113,10 +117,35 @@ public final class VoterUpkeep {
         }
     }
 
+    /**
+     * Has the leader write the configured ports into the log, where a voter is found once the configuration no longer names it. Hosts stay, because members
+     * may know each other under different addresses. Does not block.
+     */
+    void updatePorts(Member member) throws IOException {
+        if (member == null || !member.leads() || member.isChanging()) {
+            return;
+        }
+        MemberSet listed = member.members();
+        SortedMap<String, String> voters = new TreeMap<>(listed.voters());
+        settings.addresses().forEach((name, address) ->
+                voters.computeIfPresent(name, (_, old) -> new Address(old).host().equals(new Address(address).host()) ? address : old));
+        if (!voters.equals(listed.voters()) && isChanging.compareAndSet(false, true)) {
+            Thread.ofPlatform().daemon().name("vote-ports").start(() -> {
+                try {
+                    member.change(new MemberSet(voters, listed.listeners()));
+                } catch (IOException e) {
+                    LOG.debug("cannot update the ports of the voters: {}", e.toString());
+                } finally {
+                    isChanging.set(false);
+                }
+            });
+        }
+    }
+
     /** Removes a dead voter that the configuration no longer names, once all that it names have joined. Does not block. */
     void removeReplaced(Map<String, String> voters) {
         Set<String> configured = settings.addresses().keySet();
-        if (voters.size() > configured.size() && voters.keySet().containsAll(configured) && isRemoving.compareAndSet(false, true)) {
+        if (voters.size() > configured.size() && voters.keySet().containsAll(configured) && isChanging.compareAndSet(false, true)) {
             Thread.ofPlatform().daemon().name("vote-remove").start(() -> {
                 try {
                     for (Map.Entry<String, String> voter : voters.entrySet()) {
@@ -128,7 +157,7 @@ public final class VoterUpkeep {
                 } catch (IOException | InterruptedException e) {
                     LOG.debug("cannot remove a replaced voter: {}", e.toString());
                 } finally {
-                    isRemoving.set(false);
+                    isChanging.set(false);
                 }
             });
         }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 
 /**
@@ -18,7 +21,12 @@ public final class ConnectionTests {
     static final long RETRY_LIMIT_MS = 8_000;
 
     private final LongSupplier clockMs;
-    private final Map<String, Result> results = new ConcurrentHashMap<>();
+    private final Queue<String> running = new ConcurrentLinkedQueue<>();
+
+    private final Set<String> reached = ConcurrentHashMap.newKeySet();
+
+    /** Replaced as a whole, so that a test that began before a change leaves no result. */
+    private volatile Map<String, Result> results = new ConcurrentHashMap<>();
 
     /** @param failure null if the test passed */
     private record Result(Object conditions, IOException failure, long endedMs, long standsMs) {}
@@ -33,29 +41,38 @@ public final class ConnectionTests {
      * @param conditions what the result depends on besides this server's files, such as the other server's profile
      */
     public void run(String address, Object conditions, Probe.Test test) throws IOException {
-        Result result = results.get(address);
+        Map<String, Result> known = results;
+        Result result = known.get(address);
         if (result == null || !Objects.equals(result.conditions, conditions) || clockMs.getAsLong() - result.endedMs >= result.standsMs) {
             long retryMs = result == null || result.failure == null ? FIRST_RETRY_MS : Math.min(2 * result.standsMs, RETRY_LIMIT_MS);
+            running.add(address);
             try {
                 test.run();
-                result = new Result(conditions, null, clockMs.getAsLong(), PERIOD_MS);
+                known.put(address, new Result(conditions, null, clockMs.getAsLong(), PERIOD_MS));
             } catch (IOException e) {
-                result = new Result(conditions, e, clockMs.getAsLong(), retryMs);
+                known.put(address, new Result(conditions, e, clockMs.getAsLong(), retryMs));
+                throw e;
+            } finally {
+                running.remove(address);
             }
-            results.put(address, result);
-        }
-        if (result.failure != null) {
+        } else if (result.failure != null) {
             throw result.failure;
         }
     }
 
-    /** One of the tests that failed when they last ran. */
-    Optional<IOException> failure() {
-        return results.values().stream().map(Result::failure).filter(Objects::nonNull).findFirst();
+    /** The same for an address to which this server has just had an answer. Its first connection there is a new one, and counts as the first test. */
+    public void repeat(String address, Object conditions, Probe.Test test) throws IOException {
+        run(address, conditions, reached.add(address) ? () -> { } : test);
+    }
+
+    /** Describes a test that has failed, or has not ended yet. */
+    Optional<String> failure() {
+        return Optional.ofNullable(running.peek()).map(address -> "a new connection to " + address + " gets no answer")
+                .or(() -> results.values().stream().map(Result::failure).filter(Objects::nonNull).map(IOException::getMessage).findFirst());
     }
 
     /** Makes every test due. */
     void forget() {
-        results.clear();
+        results = new ConcurrentHashMap<>();
     }
 }

@@ -37,7 +37,7 @@ public final class GroupProbes {
         // A connection would fall back on the last known address, which a restart forgets.
         InetAddress address = reach(member, () -> HostNames.resolve(member.host()));
         Profile profile = Profile.decode(reach(member, () -> group.inquire(member)));
-        tests.run(member.place(), List.of(address, profile.settings()), () -> reach(member, () -> group.inquireOnNewConnection(member)));
+        tests.repeat(member.place(), List.of(address, profile.settings()), () -> reach(member, () -> group.inquireOnNewConnection(member)));
         return profile;
     }
 

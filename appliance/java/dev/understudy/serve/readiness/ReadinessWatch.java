@@ -119,7 +119,7 @@ public final class ReadinessWatch implements AutoCloseable {
     /** Runs every probe now. Returns why a new connection fails to a server that answers on an open one. */
     public Optional<String> testConnections() {
         runAll();
-        return tests.failure().map(IOException::getMessage);
+        return tests.failure();
     }
 
     private Schedule schedule(Probe probe) {

@@ -116,6 +116,21 @@ class GroupTest {
         }
     }
 
+    /** Member b has greeted and then computes, c refuses connections, and d accepts one and says nothing. */
+    @Test
+    void aMemberIsNotMissedDuringItsFirstHandshake() throws Exception {
+        Lab lab = Lab.of(directory, "a", "b", "c", "d");
+        try (ServerSocket slow = new ServerSocket(lab.address("b").port(), 1, InetAddress.getLoopbackAddress());
+                ServerSocket _ = new ServerSocket(lab.address("d").port(), 1, InetAddress.getLoopbackAddress())) {
+            Group a = open(lab, "a");
+            try (Socket connection = slow.accept()) {
+                connection.getOutputStream().write(connection.getInputStream().readNBytes(8));
+                Waiting.until("a misses c and d", () -> !a.missing("c").isEmpty() && !a.missing("d").isEmpty());
+                assertEquals(Set.of(), a.missing("b"));
+            }
+        }
+    }
+
     @Test
     void aMemberThatHasLeftIsMissedByAllAndStillCarriesItsVotersCalls() throws Exception {
         Lab lab = Lab.of(directory, "a", "b", "c");

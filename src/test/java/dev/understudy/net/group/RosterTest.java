@@ -10,20 +10,26 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What becomes of what is heard of members, without a network. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RosterTest {
     private static final long RUN = 7;
 
     private final List<String> heard = new ArrayList<>();
+    /** The log blocks throughout each test. */
+    private final CompletableFuture<Void> logWorks = new CompletableFuture<>();
     private long nowMs = 1;
     private Roster roster;
 
     @BeforeEach
     void threeOfFourMembers() throws GroupException {
-        roster = new Roster(GroupSettings.of("a", "a=h1:1,b=h2:1,c=h3:1,d=h4:1", Path.of("secret")), RUN, () -> nowMs++);
+        roster = new Roster(GroupSettings.of("a", "a=h1:1,b=h2:1,c=h3:1,d=h4:1", Path.of("secret")), RUN, () -> nowMs++, new GroupLog((_, _) -> logWorks.join()));
         hear("b", Publication.NONE);
         hear("c", Publication.NONE);
         roster.listen(new GroupListener() {
@@ -43,6 +49,11 @@ class RosterTest {
             }
         });
         heard.clear();
+    }
+
+    @AfterEach
+    void releaseLog() {
+        logWorks.complete(null);
     }
 
     private void hear(String name, Publication publication, String... missed) {

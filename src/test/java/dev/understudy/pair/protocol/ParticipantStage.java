@@ -76,6 +76,7 @@ abstract class ParticipantStage {
     PersistentFacts facts = PersistentFacts.NONE;
     ClientService service;
     Timeouts timing = Timeouts.DEFAULT;
+    InitialRole beginning = InitialRole.EXTERNAL;
 
     static Position position(int branch, long index) {
         return new Position(LINEAGE, index, UuidAtom.of(branch, index));
@@ -86,7 +87,7 @@ abstract class ParticipantStage {
     }
 
     Participant start(CommitPolicy policy) {
-        server = new Participant(new Settings(A, policy, timing, false, InitialRole.EXTERNAL), log, facts, nowMs, 0);
+        server = new Participant(new Settings(A, policy, timing, false, beginning), log, facts, nowMs, 0);
         return server;
     }
 

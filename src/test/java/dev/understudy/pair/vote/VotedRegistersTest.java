@@ -278,6 +278,23 @@ class VotedRegistersTest {
         }
     }
 
+    /** A voter that is taken out of {@code --group} is asked at the address in the log before it is removed. */
+    @Test
+    void theLogLearnsTheConfiguredPorts() throws Exception {
+        try (Trio trio = new Trio(directory)) {
+            trio.openAll();
+            assertEquals(first("a"), trio.propose("a", "nb", first("a")));
+            List.of("a", "b", "c").forEach(trio::close);
+            trio.move();
+            trio.openAll();
+            Waiting.until("all logs have the new ports", () -> Stream.of("a", "b", "c")
+                    .allMatch(name -> trio.get(name).voter().voters().equals(trio.settings(name).addresses())));
+            List.of("a", "b", "c").forEach(trio::close);
+            trio.openAll();
+            assertEquals(first("a"), trio.read("b", "nb"));
+        }
+    }
+
     @Test
     void aStrangerIsNotAnswered() throws Exception {
         try (Trio trio = new Trio(directory)) {

@@ -29,6 +29,15 @@ class ConnectionTestsTest {
     }
 
     @Test
+    void theFirstConnectionToAnAddressCountsAsItsFirstTest() throws IOException {
+        tests.repeat("b:7800", "profile", this::connect);
+        assertEquals(List.of(), connectedMs);
+        tests.forget();
+        tests.repeat("b:7800", "profile", this::connect);
+        assertEquals(List.of(0L), connectedMs);
+    }
+
+    @Test
     void aChangeMakesItDue() throws IOException {
         tests.run("b:7800", "profile", this::connect);
         tests.run("b:7800", "another profile", this::connect);
@@ -47,6 +56,17 @@ class ConnectionTestsTest {
             }));
         }
         assertEquals(List.of(0L, 500L, 1_500L, 3_500L, 7_500L, 15_500L, 23_500L), connectedMs);
-        assertEquals(Optional.of("Connection refused"), tests.failure().map(IOException::getMessage));
+        assertEquals(Optional.of("Connection refused"), tests.failure());
+    }
+
+    @Test
+    void aTestThatIsStillRunningHasNotPassedAndDoesNotOutliveAChange() throws IOException {
+        tests.run("b:7800", "profile", () -> {
+            assertEquals(Optional.of("a new connection to b:7800 gets no answer"), tests.failure());
+            tests.forget();
+        });
+        tests.run("b:7800", "profile", this::connect);
+        assertEquals(List.of(0L), connectedMs);
+        assertEquals(Optional.empty(), tests.failure());
     }
 }

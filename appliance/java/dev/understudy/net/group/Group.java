@@ -11,7 +11,6 @@ import dev.understudy.net.socket.HostNames;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,8 +37,6 @@ public final class Group implements GroupView, AutoCloseable {
     private static final int PUBLISH_PAUSE_MS = 50;
     /** How long leaving may delay the shutdown. */
     private static final int LEAVE_LIMIT_MS = 1_500;
-
-    private static final String FOLLOWS = "understudy replication";
 
     private final GroupSettings settings;
     private final long run = new SecureRandom().nextLong();
@@ -224,13 +221,12 @@ public final class Group implements GroupView, AutoCloseable {
      * @param text what the proof vouches for
      */
     public String proof(String challenge, String text) {
-        return HexFormat.of().formatHex(secret.proof(FOLLOWS, challenge.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8)));
+        return secret.proof(challenge, text);
     }
 
     /** Checks another member's {@link #proof}. */
     public boolean accepts(String proof, String challenge, String text) {
-        return proof.matches("\\p{XDigit}{" + 2 * Secret.PROOF_BYTES + "}")
-                && secret.accepts(HexFormat.of().parseHex(proof), FOLLOWS, challenge.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_8));
+        return secret.accepts(proof, challenge, text);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -135,8 +136,8 @@ public final class SharedConnection {
                 Link.Frame frame = link.read();
                 if (frame.kind() == NOTICE) {
                     observer.noticed(frame.body());
-                } else if (pending.get(number(frame)) instanceof CompletableFuture<byte[]> answer) {
-                    Answers.complete(answer, frame.kind(), content(frame));
+                } else {
+                    Optional.ofNullable(pending.get(number(frame))).ifPresent(answer -> Answers.complete(answer, frame.kind(), content(frame)));
                 }
             }
         } catch (IOException e) {

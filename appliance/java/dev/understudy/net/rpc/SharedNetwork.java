@@ -6,9 +6,10 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -112,7 +113,7 @@ public final class SharedNetwork implements Network, Closeable {
     /** One user's calls on a link. Closing it fails those, and leaves the link open. */
     private static final class Share implements Peer {
         private final SharedLink link;
-        private final Set<CompletableFuture<byte[]>> calls = ConcurrentHashMap.newKeySet();
+        private final Queue<CompletableFuture<byte[]>> calls = new ConcurrentLinkedQueue<>();
         private volatile boolean isClosed;
 
         Share(SharedLink link) {
@@ -129,7 +130,7 @@ public final class SharedNetwork implements Network, Closeable {
                 meanwhile.run();
                 return link.await(call, answer);
             } finally {
-                calls.remove(answer);
+                calls.removeIf(one -> one == answer);
             }
         }
 

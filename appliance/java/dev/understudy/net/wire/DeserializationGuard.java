@@ -3,8 +3,8 @@ package dev.understudy.net.wire;
 import java.io.ObjectInputFilter;
 
 /**
- * The second wall in front of Java's deserialization, for the case that a server sends what none of ours does: JGroups would read the objects in an
- * ObjectMessage, and Ratis reads errors. From then on the process deserializes nothing but errors, classes of java.lang and java.util, and Ratis' own.
+ * The second wall in front of Java's deserialization, for the case that a server sends what none of ours does: Ratis reads errors.
+ * From then on the process deserializes nothing but errors, classes of java.lang and java.util, and Ratis' own.
  */
 public final class DeserializationGuard {
     private static final int DEPTH_LIMIT = 20;

@@ -203,8 +203,7 @@ final class VotedFailover implements SharedRegisters {
             }
             return switch (member.presence()) {
                 case PRESENT -> sightOf(member.publication().report(participation.database()), own.register().epoch().number());
-                // After a start, replication can resume seconds before the group has formed.
-                case UNSEEN -> own.isFollowing() && active.equals(own.source()) ? SuccessionView.Active.PRESENT : SuccessionView.Active.SILENT;
+                case UNSEEN -> SuccessionView.Active.SILENT;
                 case SUSPECTED -> causes.get(name) == Suspicion.Cause.SILENT ? SuccessionView.Active.SILENT : SuccessionView.Active.GONE;
                 case LEFT -> SuccessionView.Active.GONE;
             };

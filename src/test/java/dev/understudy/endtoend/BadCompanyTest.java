@@ -332,7 +332,7 @@ class BadCompanyTest {
         options.add("--active");
         active.start(options);
         stranger.start(ofGroup(stranger, "what only a stranger believes to know", active, stranger));
-        awaitTrouble(active, "does not know the secret");
+        awaitTrouble(active, "does not accept this server's secret");
         awaitTrouble(stranger, "secret");
         write(active, 1, 10);
         assertEquals(new TreeSet<>(), serials(stranger));

@@ -183,7 +183,7 @@ class InstanceSetupTest {
         Path pem = Files.createFile(directory.resolve("pem"));
         Program tls = understudy("setup", "nb", "--witness", "--server-name=w", group(), "--private-key=" + pem, "--certificate=" + pem, "--ca-cert=" + pem);
         String said = tls.output();
-        assertEquals(2, said.lines().filter(line -> line.endsWith(" --private-key=FILE --certificate=FILE --ca-cert=FILE")).count(), said);
+        assertEquals(1, said.lines().filter(line -> line.endsWith(" --private-key=FILE --certificate=FILE --ca-cert=FILE")).count(), said);
         assertTrue(said.contains(" instance.sh nb\n"), said);
     }
 

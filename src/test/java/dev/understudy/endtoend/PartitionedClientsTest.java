@@ -1,7 +1,5 @@
 package dev.understudy.endtoend;
 
-import static org.junit.jupiter.api.Assertions.assertSame;
-
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -99,35 +97,22 @@ class PartitionedClientsTest {
 
     @Test
     @Order(2)
-    void aRestartedBackupTrustsReplicationUntilItHasSeenTheGroup() throws IOException {
+    void anActiveServerThatNoVoterReachesIsReplacedAlthoughItsBackupFollowsIt() throws IOException {
         // A server that has been a backup connects to its partner without the group's help.
         pair.switchOver();
         pair.awaitSettled();
         Member active = pair.active();
         Member backup = pair.backup();
+        pair.witness().kill();
         backup.kill();
-        pair.commit(server -> LOG.transact(server, LOG.insertMark().replace("NUMBER", "0")));
         filter(active, "add table mute; add chain mute out { type filter hook output priority 0; }; add rule mute out tcp sport %1$d drop; "
                 + "add rule mute out tcp dport %1$d drop");
         try {
-            // Neither of them has heard the active server in the group.
-            pair.witness().kill();
             pair.witness().start();
             backup.start();
-            pair.awaitReady();
-            // The voters would agree on a failover long before this probe times out.
-            Waiting.until(LIMIT, () -> {
-                String status = backup.control("understudy/status");
-                return status.contains("PEER_PROBE") && !status.contains("is pending");
-            }, backup::toString);
-            pair.awaitReady();
-            assertSame(active, pair.active());
-
-            active.pause();
             pair.takeOver();
             pair.awaitWritable();
         } finally {
-            active.resume();
             filter(active, "delete table mute");
         }
     }

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events that overlap a drain or a rebalance. Most happen while the server hands over its role. */
 class DrainInterruptionTest implements Siblings, DrainClock {
-    private final ReadinessWatch readiness = new ReadinessWatch(new Plan(List.of(), new TreeMap<>(), List.of()));
+    private final List<Probe> probes = new CopyOnWriteArrayList<>();
+    private final ReadinessWatch readiness = new ReadinessWatch(new Plan(probes, new TreeMap<>(), List.of()));
     private final Drain drain = new Drain(new ClientMover(new Sessions(null), new Databases(), () -> List.of(this), readiness, () -> true, this));
     private final AtomicLong nowMs = new AtomicLong();
     private final Map<String, Long> clients = new ConcurrentHashMap<>(Map.of("b", 0L, "c", 0L));
@@ -68,6 +70,22 @@ class DrainInterruptionTest implements Siblings, DrainClock {
         event = () -> { };
         faulty = alive;
         assertRefused("b reports: its disk is full");
+        assertTrue(leads);
+        drain.run(true);
+        assertFalse(leads);
+        drain.cancel();
+    }
+
+    @Test
+    void onlyForceDrainsWhileANewConnectionFails() {
+        event = () -> { };
+        probes.add(Probe.ofPeer("D", "b", tests -> {
+            tests.run("ssl:b:6642", "", () -> {
+                throw new IOException("a new connection to b fails");
+            });
+            return null;
+        }));
+        assertRefused("a new connection to b fails; to drain anyway, add --force");
         assertTrue(leads);
         drain.run(true);
         assertFalse(leads);

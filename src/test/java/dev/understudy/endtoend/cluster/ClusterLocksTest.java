@@ -77,8 +77,7 @@ class ClusterLocksTest {
         int leader = cluster.leader();
         try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server((leader + 1) % 3).connect();
                 JsonRpcClient bert = cluster.server((leader + 2) % 3).connect()) {
-            asks(anna, "lock");
-            awaits(anna, "locked");
+            acquires(anna);
             assertFalse(asks(bert, "lock"));
             assertEquals("true false false", writes(anna, 1) + " " + writes(bert, 2) + " " + writes(here, 3));
             anna.call("unlock", lock()).expectResult();
@@ -120,8 +119,7 @@ class ClusterLocksTest {
         int leader = cluster.leader();
         int follower = (leader + 1) % 3;
         try (JsonRpcClient here = cluster.server(leader).connect(); JsonRpcClient anna = cluster.server(follower).connect()) {
-            asks(anna, "lock");
-            awaits(anna, "locked");
+            acquires(anna);
             signal(follower, "-STOP");
             assertTrue(asks(here, "steal"));
             here.call("unlock", lock()).expectResult();

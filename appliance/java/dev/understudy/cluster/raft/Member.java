@@ -139,10 +139,7 @@ public final class Member implements AutoCloseable {
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(group, MemberSet.peers(settings.founders())))
-                .setStateMachineRegistry(id -> {
-                    RatisSettings.prepareDivision(properties);
-                    return machine;
-                })
+                .setStateMachineRegistry(_ -> machine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
                 .setParameters(transport.parameters())

@@ -65,7 +65,7 @@ enum RatisAccess {
     /** No speed: a new voter never stands for election before a leader has ended its join, though it may have the longest log. The division's lock. */
     START_AS_PEER("RaftServerImpl", "startAsPeer", new Class<?>[] {RaftPeerRole.class}),
 
-    /** Stops a thread that wakes three times a second only to log pauses; without it 0.1 % of a core more when idle. No lock. */
+    /** Stops a thread that would end the lead or the member after a pause of the process, and takes 0.1 % of a core. No lock. */
     PAUSE_MONITOR("RaftServerProxy", "pauseMonitor", JvmPauseMonitor.class),
 
     /** No speed: {@code cluster/change-election-timer} needs it, since Ratis reads its timeouts only once. No lock. */

@@ -16,8 +16,6 @@ final class RatisSettings {
     private static final int JOIN_LACK_LIMIT_ENTRIES = 10;
     /** A member that is alone need not wait for others before it elects itself. */
     private static final int ALONE_MS = 10;
-    /** A process may be stopped for this long without Ratis ending its member or its lead. A deposed leader learns of that from the first answer. */
-    private static final TimeDuration PAUSE_LIMIT = TimeDuration.valueOf(365, TimeUnit.DAYS);
     /** How long a leader that has lost its majority waits before it stands again. */
     private static final int STEP_DOWN_WAIT_MS = 700;
     /** How much of the log goes into one message; more than the longest entry. */
@@ -31,19 +29,10 @@ final class RatisSettings {
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         RaftServerConfigKeys.setStagingTimeout(properties, ms(Call.SNAPSHOT.silenceLimitMs()));
         RaftServerConfigKeys.setStagingCatchupGap(properties, JOIN_LACK_LIMIT_ENTRIES);
-        RaftServerConfigKeys.setCloseThreshold(properties, PAUSE_LIMIT);
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, PAUSE_LIMIT);
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ms(STEP_DOWN_WAIT_MS));
         setTimes(properties, settings.electionTimerMs(), settings.isAlone());
         setLog(properties);
         return properties;
-    }
-
-    /**
-     * Ratis has one setting for two things: the pause after which a leader steps down, and the wait after a lost majority. The server has read the first by the
-     * time that it asks for its state machine, and the division reads the second after that.
-     */
-    static void prepareDivision(RaftProperties properties) {
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ms(STEP_DOWN_WAIT_MS));
     }
 
     private static TimeDuration ms(long ms) {

@@ -181,7 +181,7 @@ class MemberLifeTest {
     }
 
     @Test
-    void aLeaderStepsDownAfterAPauseOnlyWhenThatIsLongForTheNewTimer() {
+    void aLeaderKeepsItsTermThroughAPause() {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             for (int timerMs = 2_000; timerMs <= 16_000; timerMs *= 2) {
                 cluster.control(0, "cluster/change-election-timer", "Ledger", Integer.toString(timerMs));
@@ -190,11 +190,9 @@ class MemberLifeTest {
             }
             Pattern term = Pattern.compile("\nTerm: \\d+\n");
             String before = term.matcher(status(cluster, 0)).results().findFirst().orElseThrow().group();
-            cluster.control(0, "vlog/set", "ratis:file:warn");
             signal(cluster, "-STOP");
             Waiting.pause(2_000);
             signal(cluster, "-CONT");
-            cluster.server(0).awaitLog("Detected pause in JVM");
             cluster.write(0, 1, 1);
             assertTrue(status(cluster, 0).contains(before), () -> status(cluster, 0) + cluster.server(0).tail());
         }

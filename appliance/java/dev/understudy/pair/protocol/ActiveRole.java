@@ -478,10 +478,10 @@ final class ActiveRole implements Role {
 
     /**
      * Voters promote only a server that is in sync, so none is active elsewhere while all of those follow this one. Their heartbeats then renew the lease, and
-     * slow voters stop no write. A lease that has run out needs the register, because a report may have waited through a pause of this process.
+     * slow voters stop no write. A report that has waited through a pause renews it once more, but acknowledges no later write.
      */
     private void renewByBackups(long nowMs) {
-        if (self.hasVoters() && !(self.policy() instanceof CommitPolicy.Async) && isConfirmed(nowMs)
+        if (self.hasVoters() && !(self.policy() instanceof CommitPolicy.Async)
                 && nowMs - registeredMs < UNREGISTERED_LIMIT_LEASES * self.timing.leaseMs()) {
             register.inSync().stream().filter(server -> !server.equals(self.id)).map(followers::of)
                     .mapToLong(follower -> follower.isStreaming && !follower.isComparing ? follower.heardMs : Long.MIN_VALUE).min()

@@ -48,11 +48,13 @@ class LeaseTest extends ParticipantStage {
     }
 
     @Test
-    void aReportThatHasWaitedThroughAPauseDoesNot() {
+    void aSlowBackupRenewsALeaseThatHasRunOut() {
         leadWithBackup(InitialRole.REGISTERED, new CommitPolicy.Sync(1));
         nowMs += LEASE_MS;
-        hear(B, new Message.Held(server.epoch(), log.last()));
+        take(new Event.Written(log.last()));
         assertInstanceOf(ClientService.Refusing.class, service);
+        hear(B, new Message.Held(server.epoch(), log.last()));
+        assertInstanceOf(ClientService.Active.class, service);
     }
 
     @Test

@@ -29,7 +29,8 @@ class RosterTest {
 
     @BeforeEach
     void threeOfFourMembers() throws GroupException {
-        roster = new Roster(GroupSettings.of("a", "a=h1:1,b=h2:1,c=h3:1,d=h4:1", Path.of("secret")), RUN, () -> nowMs++, new GroupLog((_, _) -> logWorks.join()));
+        roster = new Roster(GroupSettings.of("a", "a=h1:1,b=h2:1,c=h3:1,d=h4:1", Path.of("secret")), RUN, () -> nowMs++,
+                new GroupLog((_, _) -> logWorks.join()));
         hear("b", Publication.NONE);
         hear("c", Publication.NONE);
         roster.listen(new GroupListener() {

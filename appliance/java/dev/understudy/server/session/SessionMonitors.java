@@ -235,6 +235,10 @@ final class SessionMonitors {
         if (closed) {
             abandon(watch);
             return;
+        } else if (waitedMs > 0 && forgotten.contains(watch.database)) {
+            // The contents that it has waited for are in another database.
+            leaveReplacedContents(watch);
+            return;
         } else if (waitedMs < CATCH_UP_LIMIT_MS && (watch.isIndexDue.getAsBoolean()
                 || (watch.database.model().isCatchingUp() || watch.database.monitors().awaitsHistory()) && watch.monitor.asksSinceUnknown())) {
             connection.executeIn(CATCH_UP_POLL_MS, () -> output.onLoop(() -> beginWhenCaughtUp(request, watch, waitedMs + CATCH_UP_POLL_MS)));
@@ -256,11 +260,13 @@ final class SessionMonitors {
                 reader.accept(moment);
                 return;
             }
-            output.onLoop(() -> {
-                sendAway("database " + watch.database.name() + " has new contents");
-                abandon(watch);
-            });
+            output.onLoop(() -> leaveReplacedContents(watch));
         }, session.loop());
+    }
+
+    private void leaveReplacedContents(Watch watch) {
+        sendAway("database " + watch.database.name() + " has new contents");
+        abandon(watch);
     }
 
     /** Finds out what the client needs; on any thread. */

@@ -20,7 +20,7 @@
     <!-- JVMs that run test classes side by side; at most 4 (Ports). Much of a test is waiting for servers. -->
     <forkCount>3</forkCount>
     <!-- docs/testing.md describes the tags. -->
-    <excludedGroups>long,soak,release</excludedGroups>
+    <excludedGroups>long,release</excludedGroups>
     <!-- For the programs that tests start. Most end within seconds, before compiling would pay.
          The Serial collector saves a tenth of a start, and so does not relocating the archive.
          The tests choose the number of I/O loops, so that they mean the same on every machine. -->

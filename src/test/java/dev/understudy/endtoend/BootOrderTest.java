@@ -228,7 +228,7 @@ class BootOrderTest {
 
     /** The backup must notice the end within the time in which the active server cannot go on alone, which a busy machine may miss. */
     @Test
-    @Tag("soak")
+    @Tag("release")
     void aBackupThatHasSeenTheActiveProcessEndNeedsNoForce() {
         startPair();
         a.kill();
@@ -241,7 +241,7 @@ class BootOrderTest {
 
     /** The backup has a connection for each database. */
     @Test
-    @Tag("soak")
+    @Tag("release")
     void itHasSeenThatForEachDatabase() {
         a = stage.member(Product.OURS, "a");
         b = stage.member(Product.OURS, "b");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the state after some number of the transactions, in their order, and nothing that was acknowledged may be missing:
  * the death of a process loses nothing that it has written.
  */
-@Tag("soak")
+@Tag("release")
 class CrashTest {
     private static final int KILLS = 50;
     private static final int WINDOW = 16;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * programs, which shows that it asks nothing more of ours. Needs root, for the namespaces in which it runs.
  */
 @Timeout(600)
-@Tag("release")
+@Tag("long")
 class DeployersTest {
     private static final Path PLAY = Path.of("src/test/deployers/play").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofMinutes(9);

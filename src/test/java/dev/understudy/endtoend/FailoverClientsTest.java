@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Debian's OVN and the Python library stay with a pair of our servers through 20 failovers, switchovers and kill -9 in turn: they
  * find the active one of their two remotes, are not restarted, and never need everything anew.
  */
-@Tag("release")
+@Tag("long")
 class FailoverClientsTest {
     private static final int FAILOVERS = 20;
     private static final Duration LIMIT = Duration.ofSeconds(60);

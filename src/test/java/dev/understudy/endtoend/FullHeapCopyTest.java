@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Databases just below the limit at which writes are refused are copied between servers with equal heaps. None of these heaps could hold them twice. */
-@Tag("soak")
+@Tag("release")
 class FullHeapCopyTest {
     private static final String HEAP = "-Xmx64m";
     private static final String SCHEMA = """

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Relays, a backup and {@code mirror} follow a source whose data nearly reaches their limit, whatever happens to it. */
-@Tag("soak")
+@Tag("release")
 class FullSourceTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String HEAP = "-Xmx64m";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the benchmark counts, in a few rounds: writers at full speed, a fault, a takeover, the return of the lost server; and no acknowledged write is missing.
  * The hosts are network namespaces with disks, so that power can be cut; that needs root.
  */
-@Tag("soak")
+@Tag("release")
 class LossTest {
     private static final int ROUNDS = 2;
 

@@ -82,7 +82,7 @@ class LostWritesTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("release")
     void itsServerTakesOverInADrainAndInAFailover() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
             VotingPair pair = stage.votingPair("--forward-writes", "--pair-model=clustered");

@@ -99,7 +99,7 @@ class OnlineConversionTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("release")
     void aServerKilledMeanwhileLeavesTheOldOrTheNewDatabase() throws IOException {
         long seed = Seed.of(OnlineConversionTest.class);
         Random random = new Random(seed);

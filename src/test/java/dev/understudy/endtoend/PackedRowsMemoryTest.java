@@ -72,7 +72,7 @@ class PackedRowsMemoryTest {
 
     /** As objects, the deleted rows would take more than the whole heap. */
     @Test
-    @Tag("soak")
+    @Tag("release")
     void theDigestFollowsABulkDelete() throws IOException {
         try (ServerProcess server = start(file(24_000, 60, 60, 6))) {
             assertVerifies(server);
@@ -83,7 +83,7 @@ class PackedRowsMemoryTest {
 
     /** Their packed size is within the limit, but their text would exhaust the heap. */
     @Test
-    @Tag("soak")
+    @Tag("release")
     void anArchiveLimitsADeleteByItsUnpackedSize() throws IOException {
         try (ServerProcess server = start(file(24_000, 60, 60, 6), "--archive")) {
             String results = transact(server, "'op':'delete','where':[['group','<',4]]");
@@ -95,7 +95,7 @@ class PackedRowsMemoryTest {
 
     /** The first change of such a row adds most to it: an array beside its base. */
     @Test
-    @Tag("soak")
+    @Tag("release")
     void aFullDatabaseAcceptsAChangeOfEveryRow() throws IOException {
         int groups = 55;
         try (ServerProcess server = start(file(groups * GROUP_ROWS, 18, 1, 127))) {

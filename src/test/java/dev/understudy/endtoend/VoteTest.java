@@ -91,7 +91,7 @@ class VoteTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("release")
     void whoeverIsActiveIsKilledTurnByTurn() throws IOException {
         play(Fault.KILL, 4);
         isIntact = true;
@@ -99,7 +99,7 @@ class VoteTest {
 
     /** The server that was stopped wakes up and believes for a moment that nothing has happened. */
     @Test
-    @Tag("soak")
+    @Tag("release")
     void whoeverWasStoppedAcknowledgesNothingThatIsLost() throws IOException {
         play(Fault.PAUSE, 4);
         isIntact = true;

@@ -158,7 +158,7 @@ class RecordAndReplayTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("release")
     void manyClientsAtOnce() throws Exception {
         long seed = Seed.of(RecordAndReplayTest.class);
         assertReplays(() -> {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Where this package's threads meet Ratis' threads, under Lincheck's scheduler, which tries the interleavings one by one. Ratis' side of each race is a
  * stand-in that takes the locks that Ratis takes.
  */
-@Tag("soak")
+@Tag("release")
 class RacesTest {
     private static final int INTERLEAVINGS = 300;
     /** Lincheck switches threads only at objects that it has seen escape, and it does not look into lambdas. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A minute of random schedules, in a JVM of its own. */
-@Tag("soak")
+@Tag("release")
 class ClusterSimulationTest {
 
     /** The last rounds take the rest of the minute. */

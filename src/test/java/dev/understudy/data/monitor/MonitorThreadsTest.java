@@ -36,7 +36,7 @@ class MonitorThreadsTest {
     private volatile boolean done;
 
     @Test
-    @Tag("soak")
+    @Tag("release")
     void everyClientEndsWithWhatIsThere() throws Exception {
         long seed = Seed.of(MonitorThreadsTest.class);
         TheatreDatabase db = new TheatreDatabase(new Random(seed), history, new MonitorLimits(20, 1 << 20, 1 << 20));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member starts while others want all processors. */
 @Timeout(300)
-@Tag("soak")
+@Tag("release")
 class BusyMachineTest {
     private static final int ENTRIES = 3_000;
     private static final int THREADS_A_PROCESSOR = 2;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dunderstudy.server=peer} it compares the peer with itself, which shows whether the command lines say the same twice; with
  * {@code -Dunderstudy.commands=client} it runs that file alone, with {@code client:title} the sections with such a title.
  */
-@Tag("release")
+@Tag("long")
 class CommandLinesTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/commands");
     private static final List<String> NAMES = List.of("tool", "client", "appctl", "server", "cluster");

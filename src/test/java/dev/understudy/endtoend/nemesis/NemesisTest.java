@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A short run of {@code make nemesis}, without Pacemaker. Its longer deadline detects a stall, whatever the speed of the host. Needs root. */
-@Tag("soak")
+@Tag("release")
 class NemesisTest {
     /** Each deployment gets another seed, so that clusters of different sizes meet different steps. */
     @ParameterizedTest

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short parts of {@code make chaos}, {@code make chaos-cluster} and {@code make drill}. The deadline allows for a busy machine. Needs root. */
-@Tag("soak")
+@Tag("release")
 class PresetsTest {
     private static void run(String... options) throws IOException {
         Stream<String> common = Stream.of("--seed=" + Seed.of(PresetsTest.class), "--deadline=90", "--save-cpu");

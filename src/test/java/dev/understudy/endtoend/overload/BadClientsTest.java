@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dunderstudy.overload.seconds=N} sets the time for each deployment. {@code -Dunderstudy.overload.requests=A,B} selects {@link BadClient.Requests}.
  */
-@Tag("soak")
+@Tag("release")
 class BadClientsTest {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("understudy.overload.seconds", 10));
     private static final int FLOWS = 100_000;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Long requests and replies through a server that forwards them. A cluster's first member also converts its file from {@code create-cluster}. */
-@Tag("soak")
+@Tag("release")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ForwardedLoadTest {
     private static final int HEAP_MIB = 64;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code -Dunderstudy.overload.rows=PATTERN} selects rows by names such as {@code CLUSTER/CONVERT}.
  */
-@Tag("soak")
+@Tag("release")
 class FullDatabaseTest {
     private static final int FILLED_PERCENT = 97;
     private static final int SAMPLE_SWITCHES = 100;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test is one way in which ordinary clients could exhaust a server's memory, or starve other clients. */
-@Tag("soak")
+@Tag("release")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class OverloadCasesTest {
     private static final int HEAP_MIB = 64;

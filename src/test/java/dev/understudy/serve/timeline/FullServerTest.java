@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands about the past, and the pages, on a server whose data is just below its limit. Every test leaves the rows as they were. */
-@Tag("soak")
+@Tag("release")
 class FullServerTest {
     private static final String HEAP = "-Xmx64m";
     /** Writes are refused at 32,000. */

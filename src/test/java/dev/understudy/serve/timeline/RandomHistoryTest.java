@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Through random crashes, failovers, compactions and conversions, every server's archive has each transaction once, and restores the database after it. */
-@Tag("soak")
+@Tag("release")
 class RandomHistoryTest {
     private static final int FAULTS = 6;
     private static final int TRANSACTIONS_BETWEEN = 10;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server checks its file in a heap that has no room for a second copy of the database. */
-@Tag("soak")
+@Tag("release")
 class FileCheckMemoryTest {
     private static final int ROWS = 6_000;
     private static final int BATCH_ROWS = 50;

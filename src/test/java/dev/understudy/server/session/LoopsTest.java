@@ -120,7 +120,7 @@ class LoopsTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("release")
     void replicasOfAllLoopsEndEqual() throws Exception {
         long seed = Seed.of(LoopsTest.class);
         String replay = Seed.replay(LoopsTest.class, seed);

@@ -23,8 +23,7 @@ class SecretFilesTest {
     Path directory;
 
     private static boolean accepts(SecretFiles judge, SecretFiles prover) {
-        byte[] text = {1};
-        return new Secret(judge::secrets).accepts(new Secret(prover::secrets).proof("test", text, text), "test", text, text);
+        return new Secret(judge::secrets).accepts(new Secret(prover::secrets).proof("challenge", "text"), "challenge", "text");
     }
 
     @ParameterizedTest

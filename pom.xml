@@ -17,7 +17,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <java.release>25</java.release>
-    <!-- JVMs that run test classes side by side; at most 4 (Ports). Much of a test is waiting for servers. -->
+    <!-- JVMs that run test classes side by side; at most 6 (Ports). Much of a test is waiting for servers. -->
     <forkCount>3</forkCount>
     <!-- docs/testing.md describes the tags. -->
     <excludedGroups>long,release</excludedGroups>

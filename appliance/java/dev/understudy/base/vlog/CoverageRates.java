@@ -30,13 +30,18 @@ public final class CoverageRates {
     }
 
     private final Map<String, History> histories = new HashMap<>();
+    private final Thread sampler = Thread.ofPlatform().daemon().name("coverage").unstarted(this::run);
     private int ticks;
 
     /** Makes rates that a thread of their own keeps up to date. */
     public static CoverageRates start() {
         CoverageRates rates = new CoverageRates();
-        Thread.ofPlatform().daemon().name("coverage").start(rates::run);
+        rates.sampler.start();
         return rates;
+    }
+
+    public void stop() {
+        sampler.interrupt();
     }
 
     private void run() {

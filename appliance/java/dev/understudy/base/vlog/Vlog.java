@@ -92,8 +92,13 @@ public final class Vlog {
     public void divertErrors(Consumer<String> errors) {
         set("off");
         set("PATTERN:console:%m");
-        change(() -> console = line -> errors.accept(new String(line, StandardCharsets.UTF_8).strip()));
+        divertConsole(line -> errors.accept(line.strip()));
         set("console:err");
+    }
+
+    /** Passes each line for standard error, with its newline, to a consumer instead. It is called on the thread that logs. */
+    public void divertConsole(Consumer<String> lines) {
+        change(() -> console = line -> lines.accept(new String(line, StandardCharsets.UTF_8)));
     }
 
     private static void writeToStandardError(byte[] bytes) {

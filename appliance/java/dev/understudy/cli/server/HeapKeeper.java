@@ -46,8 +46,8 @@ final class HeapKeeper {
     }
 
     /** Looks after the heap of this process until it ends, on a daemon thread of its own. */
-    static void start(Administration server) {
-        Thread.ofPlatform().daemon().name("heap").start(() -> {
+    static Thread start(Administration server) {
+        return Thread.ofPlatform().daemon().name("heap").start(() -> {
             try {
                 Thread.sleep(LOOK_INTERVAL_MS);
                 server.awaitSteady();

@@ -1,5 +1,6 @@
 package dev.understudy.cli.server;
 
+import dev.understudy.cli.DefaultDirectories;
 import dev.understudy.net.wire.IoLoops;
 import dev.understudy.serve.configuration.ServerOptions;
 import dev.understudy.server.assembly.Server;
@@ -24,8 +25,12 @@ public final class ServerMain {
     static ServerProgram program(Runnable ready) {
         ProcessLaunch.avoidRuntimeHelper();
         String program = System.getProperty("understudy.program", "ovsdb-server");
-        return new ServerProgram(program, System.getenv(), (settings, directories) -> new Server(new ServerOptions(
-                directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), IO_LOOPS, settings.tape(), settings.claimVotes(),
-                settings.clusterSecret(), settings.repairsItself(), settings.archive())), ready);
+        return new ServerProgram(program, System.getenv(), (settings, directories) -> server(settings, directories, IO_LOOPS), ready);
+    }
+
+    /** A server without databases and remotes. */
+    static Server server(ServerSettings settings, DefaultDirectories directories, int ioLoops) {
+        return new Server(new ServerOptions(directories.run(), settings.durability(), settings.tls(), settings.columnDiff(), ioLoops, settings.tape(),
+                settings.claimVotes(), settings.clusterSecret(), settings.repairsItself(), settings.archive()));
     }
 }

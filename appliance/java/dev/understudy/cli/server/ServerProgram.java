@@ -123,8 +123,11 @@ final class ServerProgram {
         if (ready != null) {
             ready.run();
         }
-        HeapKeeper.start(server);
-        MemoryReport.start(server);
+        List<Thread> watchers = List.of(HeapKeeper.start(server), MemoryReport.start(server));
+        teardown.add((AutoCloseable) () -> {
+            watchers.forEach(Thread::interrupt);
+            rates.stop();
+        });
         if (child == null) {
             LOG.info("{}", Version.line(program));
         }

@@ -110,6 +110,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     private final ClientMover mover;
     private final Management management;
     private boolean columnDiffs;
+    private boolean isClosed;
     private volatile List<String> configurationFaults = List.of();
 
     public Server(ServerOptions options) {
@@ -600,12 +601,27 @@ public final class Server implements Administration, Sessions.Converter, Databas
 
     /** Takes no more connections, closes those there are, and closes the files. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        close(() -> {
+            participations.leaveGroup();
+            clusters.handOver();
+            sessions.dismiss(databases.all());
+        });
+    }
+
+    /** Closes without handing over, so that clients, a partner and the members of a cluster see the same as after a crash. */
+    void vanish() {
+        close(() -> sessions.closeAll("the server is shutting down"));
+    }
+
+    private synchronized void close(Runnable farewell) {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         health.close();
         readiness.close();
-        participations.leaveGroup();
-        clusters.handOver();
-        sessions.dismiss(databases.all());
+        farewell.run();
         remotes.close();
         relays.close();
         backups.close();

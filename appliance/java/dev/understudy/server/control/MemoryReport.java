@@ -33,10 +33,10 @@ public final class MemoryReport {
         this.log = log;
     }
 
-    /** Begins to report; a thread of its own does it until the process ends. */
-    public static void start(Administration administration) {
+    /** Starts a thread that reports until it is interrupted. */
+    public static Thread start(Administration administration) {
         MemoryReport report = new MemoryReport(administration, LOG::info);
-        Thread.ofPlatform().daemon().name("memory").start(report::run);
+        return Thread.ofPlatform().daemon().name("memory").start(report::run);
     }
 
     private void run() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Pairs of which one is Open vSwitch's server, both ways, and what a backup does when its source cannot be followed. */
 @Timeout(180)
 @Tag("long")
+@EmbeddedServers
 class ActiveBackupTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = """

@@ -3,6 +3,7 @@ package dev.understudy.endtoend;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Relays and backups to which their source connects, as one does that may not be connected to. */
 @Tag("long")
+@EmbeddedServers
 class AwaitedSourceTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = """

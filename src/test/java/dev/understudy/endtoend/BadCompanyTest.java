@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.Member;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that should not be together, or not so: state and log name what is wrong, the data stays as it is, and nobody can write who could not before. */
 @Tag("long")
+@EmbeddedServers
 class BadCompanyTest {
     private static final String SECRET = "what all members know and nobody else";
 
@@ -234,6 +236,7 @@ class BadCompanyTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void anInterruptedReplacementDoesNotContinueFromAnotherServerOrLater() throws IOException {
         Member active = stage.member(Product.OURS, "a");
         Member backup = stage.member(Product.OURS, "b");

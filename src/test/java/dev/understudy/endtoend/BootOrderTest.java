@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No order of starts, no restored disk and no promotion loses an acknowledged write, unless an operator has accepted that. */
 @Tag("long")
+@EmbeddedServers
 class BootOrderTest {
     private static final String APPOINT = "ovsdb-server/disconnect-active-ovsdb-server";
 
@@ -136,6 +138,7 @@ class BootOrderTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aBackupKeepsWhatAServerLacksThatTheVotersHaveMadeActive() throws IOException {
         VotingPair pair = stage.votingPair();
         write(pair, 1, 3);
@@ -185,6 +188,7 @@ class BootOrderTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aBackupThatWasCutOffNeedsForceAndAClusterManagerDoesNot() throws IOException {
         startPair();
         a.pause();
@@ -204,6 +208,7 @@ class BootOrderTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void amongThreeServersAPromotionNeedsTheAnswerOfTheOtherBackup() throws IOException {
         a = stage.member(Product.OURS, "a");
         b = stage.member(Product.OURS, "b");
@@ -229,6 +234,7 @@ class BootOrderTest {
     /** The backup must notice the end within the time in which the active server cannot go on alone, which a busy machine may miss. */
     @Test
     @Tag("release")
+    @EmbeddedServers(false)
     void aBackupThatHasSeenTheActiveProcessEndNeedsNoForce() {
         startPair();
         a.kill();
@@ -242,6 +248,7 @@ class BootOrderTest {
     /** The backup has a connection for each database. */
     @Test
     @Tag("release")
+    @EmbeddedServers(false)
     void itHasSeenThatForEachDatabase() {
         a = stage.member(Product.OURS, "a");
         b = stage.member(Product.OURS, "b");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A pair whose servers have certificates of their own, and a hypervisor with one of the same authority. */
 @Timeout(240)
 @Tag("long")
+@EmbeddedServers
 class CertifiedPairTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SCHEMA = "{'name':'D','version':'1.0.0','tables':{'T':{'isRoot':true,'columns':{'n':{'type':'integer'}}}}}";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.bench.ControllerRequests;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The fleet benchmark asks for what a real ovn-controller asks for. */
+@EmbeddedServers
 class ControllerRequestsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** The controller's steps depend on when replies arrive, so a start on a loaded machine may differ from the usual one. */

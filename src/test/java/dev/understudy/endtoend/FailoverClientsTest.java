@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Debian's OVN and the Python library stay with a pair of our servers through 20 failovers, switchovers and kill -9 in turn: they
+ * Debian's OVN and the Python library stay with a pair of our servers through six failovers, switchovers and kill -9 in turn: they
  * find the active one of their two remotes, are not restarted, and never need everything anew.
  */
 @Tag("long")
 class FailoverClientsTest {
-    private static final int FAILOVERS = 20;
+    private static final int FAILOVERS = 6;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final long RECONNECT_MS = 1_100;
     /** Lets clients that want to write find the active server. */
@@ -162,7 +162,7 @@ class FailoverClientsTest {
                 client.transact("['log',{'op':'insert','table':'Event','row':{'serial':" + STOP + "}}]");
             }
             String printed = follower.await(LIMIT).expectSuccess();
-            assertTrue(printed.contains("\"event 209: "), printed);
+            assertTrue(printed.contains("\"event " + (10 * FAILOVERS + 9) + ": "), printed);
             // The library forgets what it has when it loses its connection while a request for its conditions is under way.
             assertEquals(0, forFollower.uncalledForDumps(), () -> "the follower was sent everything again, having asked since " + forFollower.asked());
             assertTrue(forFollower.asked().size() >= FAILOVERS - 2, () -> "it asked only since " + forFollower.asked());

@@ -3,6 +3,7 @@ package dev.understudy.endtoend;
 import static dev.understudy.endtoend.PairStage.control;
 import static dev.understudy.endtoend.PairStage.write;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.Member;
 import dev.understudy.support.pair.Product;
 import dev.understudy.support.pair.Waiting;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Without a group, status lists every administrator that follows. */
 @Tag("long")
+@EmbeddedServers
 class FollowerListTest {
     @Test
     void aReplicaAndABackupOfOpenVswitchAreListed(@TempDir Path directory) {

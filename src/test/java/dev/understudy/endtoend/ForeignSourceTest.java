@@ -6,6 +6,7 @@ import static dev.understudy.endtoend.PairStage.serials;
 import static dev.understudy.endtoend.PairStage.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.ManualPair;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After a switchover, the active server still has its partner as its source. If that can only be followed row by row, an operator must ask for it. */
 @Tag("long")
+@EmbeddedServers
 class ForeignSourceTest {
     @TempDir
     Path directory;

@@ -3,6 +3,7 @@ package dev.understudy.endtoend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.support.Certificates;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.Client;
 import dev.understudy.support.pair.ManualPair;
 import dev.understudy.support.pair.Member;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debian's HAProxy with the documented configuration, in front of a pair that changes roles: writers always reach the active server. */
+@EmbeddedServers
 class HaproxyTest {
     private static final Path DOCUMENTED = Path.of("docs/monitoring/haproxy.cfg").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofSeconds(5);

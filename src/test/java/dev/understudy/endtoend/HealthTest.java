@@ -3,6 +3,7 @@ package dev.understudy.endtoend;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.ManualPair;
 import dev.understudy.support.pair.Member;
 import dev.understudy.support.pair.Product;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What load balancers are told of the two servers of a pair. */
 @Tag("long")
+@EmbeddedServers
 class HealthTest {
     private static final Path UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath();
     private static final Pattern LISTENING = Pattern.compile("http\\|INFO\\|listening on https?://\\S*:(\\d+)");
@@ -51,6 +53,7 @@ class HealthTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aServerThatHangsIsNotWellAndOneThatIsDeadIsNotThere() throws IOException {
         try (PairStage stage = new PairStage(directory)) {
             Member backup = stage.pair(Product.OURS, "--http=0").backup();

@@ -1,9 +1,11 @@
 package dev.understudy.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * reads the file afterwards, the answers are the same.
  */
 @Tag("long")
+@EmbeddedServers
 class InterchangeTest {
     private static final String SCHEMA = """
             {"name":"harbour","version":"1.0.0","cksum":"12 34","tables":{

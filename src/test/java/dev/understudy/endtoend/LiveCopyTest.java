@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * fall between its reads.
  */
 @Tag("long")
+@EmbeddedServers
 class LiveCopyTest {
     private static final int WRITES_PER_STEP = 20;
     private static final String SCHEMA = """

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.ManualPair;
 import dev.understudy.support.pair.Member;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that come back under their names with an empty disk or an older copy, while they are counted as in sync. */
 @Tag("long")
+@EmbeddedServers
 class LostDiskTest {
     private static final String BOTH_IN_SYNC = "\"in_sync\":[\"a\",\"b\"]";
 
@@ -53,6 +55,7 @@ class LostDiskTest {
 
     /** With sync-strict a backup stays in sync while it is away, and the voters would promote it when the active server dies too. */
     @Test
+    @EmbeddedServers(false)
     void anEmptyServerIsNotPromotedThoughTheVotersCountItInSync() throws IOException {
         VotingPair pair = stage.votingPair("--commit-policy=sync-strict");
         write(pair, 1, 20);

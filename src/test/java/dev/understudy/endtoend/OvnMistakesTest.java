@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -31,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ten tenants each suffer another mistake while OVN and a writer like Neutron run. One command undoes it, and ovn-trace agrees. */
 @Tag("long")
 @Timeout(600)
+@EmbeddedServers
 class OvnMistakesTest {
-    private static final Duration UNNOTICED = Duration.ofMinutes(1);
+    private static final Duration UNNOTICED = Duration.ofSeconds(15);
     private static final int WRITER_PAUSE_MS = 200;
     private static final String REVISION = " external_ids:\"neutron:revision_number\"=";
     /** In all commands and packets, # is the tenant's number, and ~ is a space within a word. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Browser;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A browser looks at the databases of an OVN with 1,000 switches. It leaves pictures of the pages in target/. */
 @Timeout(240)
 @Tag("long")
+@EmbeddedServers
 class OvnPagesTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final int SWITCHES = 1_000;

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
@@ -30,12 +31,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Scripts that take a database for one file copy, move and replace only that, and change the mode of everything beside it. */
 @Tag("long")
+@EmbeddedServers
 class PairFilesTest {
-    /** In a user namespace of its own, root is bound by file modes like any other owner. */
+    /** In a user namespace of its own, root is bound by file modes like any other owner. For the tests that start processes. */
     private static final List<String> UNPRIVILEGED = List.of("unshare", "--user");
 
     @TempDir
@@ -46,10 +49,11 @@ class PairFilesTest {
     private Member b;
 
     @BeforeEach
-    void prepare() {
+    void prepare(TestInfo test) {
+        List<String> prefix = test.getTestMethod().orElseThrow().isAnnotationPresent(EmbeddedServers.class) ? UNPRIVILEGED : List.of();
         stage = new PairStage(directory);
-        a = stage.member(Product.OURS, new LoopbackHost(directory, "a", UNPRIVILEGED));
-        b = stage.member(Product.OURS, new LoopbackHost(directory, "b", UNPRIVILEGED));
+        a = stage.member(Product.OURS, new LoopbackHost(directory, "a", prefix));
+        b = stage.member(Product.OURS, new LoopbackHost(directory, "b", prefix));
     }
 
     @AfterEach
@@ -153,6 +157,7 @@ class PairFilesTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void anotherDatabaseIsRefusedAndLeftAsItIs() throws IOException {
         startWithTenWrites();
         a.stop();
@@ -197,6 +202,7 @@ class PairFilesTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aFileThatEndsWithinItsSnapshotIsRepairedOnlyFromAPartner() throws IOException {
         startWithTenWrites();
         b.stop();
@@ -216,6 +222,7 @@ class PairFilesTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void anUnreadableMemoryIsNotTakenForDamage() throws IOException {
         startWithTenWrites();
         b.stop();
@@ -229,6 +236,7 @@ class PairFilesTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void votersKeepTheirDirectoriesWhenEverythingGetsMode600() throws IOException {
         try (VotingPair pair = new VotingPair(Contents.LEDGER, List.of(a, b), new LoopbackHost(directory, "w"), List.of())) {
             pair.start();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client that keeps running never goes back in time on a manual pair, and never refuses a current server. The client is ovn-nbctl's daemon. */
 @Tag("long")
+@EmbeddedServers
 class PairIndexTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String NAME = "OVN_Northbound";

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of our servers as processes, operated by hand: what an operator may rely on. */
 @Tag("long")
+@EmbeddedServers
 class PairTest {
     @TempDir
     Path directory;
@@ -55,6 +57,7 @@ class PairTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void theBackupFollowsOverRestartsOfBoth() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         write(pair.active(), 1, 10);
@@ -111,6 +114,7 @@ class PairTest {
     /** A backup that was away cannot know what it missed: it takes force to promote it, with either policy. */
     @ParameterizedTest
     @ValueSource(strings = {"sync", "async"})
+    @EmbeddedServers(false)
     void whatOnlyTheReturningServerHasIsPutAsideReadable(String policy) throws IOException {
         String option = "--commit-policy=" + policy;
         ManualPair pair = stage.pair(Product.OURS, option);
@@ -309,6 +313,7 @@ class PairTest {
 
     /** It was told of nobody, but the one that was promoted seeks it, and finds it before it takes writes. */
     @Test
+    @EmbeddedServers(false)
     void whoReturnsHearsOfItsSuccessorInTime() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         Member old = pair.active();
@@ -341,6 +346,7 @@ class PairTest {
 
     /** As it does after a power cut of the whole site: both were in sync, and neither is told where the other one is. */
     @Test
+    @EmbeddedServers(false)
     void whoWasActiveInSyncIsPromotedAfterARestartOfBothThoughBothAreToldToFollowNobody() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         write(pair.active(), 1, 10);
@@ -359,6 +365,7 @@ class PairTest {
 
     /** The same, but the other one is chosen: it asks the one that was active, where it was found before. */
     @Test
+    @EmbeddedServers(false)
     void whoWasABackupInSyncIsPromotedAfterARestartOfBothIfTheOtherDidNotGoOnAlone() throws IOException {
         ManualPair pair = stage.pair(Product.OURS);
         Member active = pair.active();

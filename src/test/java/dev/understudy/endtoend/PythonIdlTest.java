@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs on the {@code ovs.db.idl} library of Debian's python3-openvswitch keep a replica through all changes. */
 @Tag("long")
+@EmbeddedServers
 class PythonIdlTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String STOP = "1000000";
@@ -82,6 +84,7 @@ class PythonIdlTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void staysConsistentOverRestarts() {
         try (Program.Running follower = program("follow.py", STOP).start()) {
             awaitReady(follower);

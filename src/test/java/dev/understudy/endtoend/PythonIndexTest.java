@@ -3,6 +3,7 @@ package dev.understudy.endtoend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code ovs.db.idl} library looks at what a row refers to while it reads an update: that must stand before the row. */
+@EmbeddedServers
 class PythonIndexTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SCHEMA = """

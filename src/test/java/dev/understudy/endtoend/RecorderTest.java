@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A recorder's start, and its undo against sources that refuse it or have changed. */
+@EmbeddedServers
 class RecorderTest {
     /** The name selects OVN's rules: switches have unique names, and so have the ACLs of one switch. */
     private static final String SCHEMA = """

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -16,7 +17,6 @@ import dev.understudy.support.ServerProcess;
 import dev.understudy.support.pair.Servers;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Relays of our server and of the peer's, by our server and by the peer's. */
 @Tag("long")
+@EmbeddedServers
 class RelayTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String SCHEMA = """
@@ -164,6 +165,7 @@ class RelayTest {
 
     @ParameterizedTest
     @CsvSource({"OURS", "PEER"})
+    @EmbeddedServers(false)
     void aTransactionThatTheSourceDidNotAnswerIsCanceledAndOneThatWasNotSentWaits(ServerKind sourceKind) throws Exception {
         ServerProcess source = source(sourceKind);
         ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());
@@ -185,6 +187,7 @@ class RelayTest {
 
     @ParameterizedTest
     @CsvSource({"OURS", "PEER"})
+    @EmbeddedServers(false)
     void aWriteMayDependOnOneThatIsNotAnsweredYet(ServerKind sourceKind) {
         ServerProcess source = source(sourceKind);
         ServerProcess relay = relay(ServerKind.OURS, "relay", source.remote());

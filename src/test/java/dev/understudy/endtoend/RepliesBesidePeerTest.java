@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.Seed;
 import dev.understudy.support.ServerProcess;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * them with the same replies in the same order.
  */
 @Timeout(120)
+@EmbeddedServers
 class RepliesBesidePeerTest {
     private static final int CONVERSATIONS = 200;
     private static final int REQUESTS_LIMIT = 14;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.data.monitor.History;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients resume after a restart: those that monitor ephemeral columns, and those that were away for longer than the history in memory. */
 @Tag("long")
+@EmbeddedServers
 class ResumeTest {
     private static final String NO_ID = "00000000-0000-0000-0000-000000000000";
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -76,6 +78,7 @@ class ResumeTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void northdResumesAfterARestartAlthoughItMonitorsTheStatusOfConnections() throws IOException {
         Endpoint nb = new Endpoint.Unix(directory.resolve("nb-ovn.sock"));
         Endpoint sb = new Endpoint.Unix(directory.resolve("sb-ovn.sock"));
@@ -105,6 +108,7 @@ class ResumeTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void theStatusThatAClientHadIsReplaced() {
         try (ServerProcess server = south().start()) {
             transact(server, "{'op':'insert','table':'Connection','uuid-name':'c','row':{'target':'ptcp:1'}},"
@@ -209,6 +213,7 @@ class ResumeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @EmbeddedServers(false)
     void aClientResumesFromBeyondTheMemoryAcrossACompactionAndAKill(boolean isClustered) throws IOException {
         Path file = directory.resolve("sb.db");
         String tool = Product.OURS.tool().toString();

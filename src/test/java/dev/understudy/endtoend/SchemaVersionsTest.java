@@ -6,6 +6,7 @@ import static dev.understudy.endtoend.PairStage.numbers;
 import static dev.understudy.endtoend.PairStage.write;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.Member;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two servers become a pair whose files were made of different versions of one schema, as packages of different versions bring them. */
 @Tag("long")
+@EmbeddedServers
 class SchemaVersionsTest {
     @TempDir
     Path directory;

@@ -2,6 +2,7 @@ package dev.understudy.endtoend;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The row of a database in {@code _Server}, with either program. */
 @Timeout(120)
+@EmbeddedServers
 class ServerRowTest {
     private static final String SCHEMA = "{\"name\":\"D\",\"version\":\"1.0.0\",\"tables\":{\"T\":{\"columns\":{\"n\":{\"type\":\"integer\"}}}}}";
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
 import dev.understudy.support.pair.ManualPair;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A backup that is told to follow a server of another kind than before, by a command or by its options: it goes on, with nobody's help. */
 @Tag("long")
+@EmbeddedServers
 class SourceChangeTest {
     @TempDir
     Path directory;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What earlier builds left on disk opens whole, with the roles that the servers had. The examples of each format version are made by
  * {@code src/test/bin/store-examples}; docs/architecture.md lists the versions.
  */
+@EmbeddedServers
 class StoredExamplesTest {
     private static final Path EXAMPLES = Path.of("src/test/resources/stored").toAbsolutePath();
     private static final String UNDERSTUDY = Path.of("appliance/bin/understudy").toAbsolutePath().toString();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** ovsdb-client over TLS. */
+@EmbeddedServers
 class TlsClientTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SCHEMA = "{\"name\":\"Notes\",\"tables\":{\"Note\":{\"columns\":{\"text\":{\"type\":\"string\"}}}}}";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Failed handshakes between our programs and Open vSwitch's, in every pairing: the same alerts are sent, and the same errors are printed. */
 @Tag("long")
+@EmbeddedServers
 class TlsFailuresTest {
     /** With this option our client uses the JDK's TLS; without options, the native one. */
     private static final String ONE_SUITE = "--ssl-ciphersuites=TLS_AES_128_GCM_SHA256";

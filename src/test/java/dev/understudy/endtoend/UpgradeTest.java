@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The steps of an upgrade, as the start scripts of Open vSwitch and OVN do them, with our tools and with those of the peer: nothing needs to be repaired. */
 @Tag("long")
+@EmbeddedServers
 class UpgradeTest {
     @TempDir
     Path directory;

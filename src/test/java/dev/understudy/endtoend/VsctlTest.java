@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ovs-vsctl} with the Open_vSwitch schema: what it prints must not tell which server it talks to. */
 @Tag("long")
+@EmbeddedServers
 class VsctlTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -137,6 +139,7 @@ class VsctlTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void everythingIsThereAfterARestart() {
         vsctl("add-br", "br0", "--", "add-port", "br0", "p1", "--", "set", "Port", "p1", "tag=5");
         servers.tested().kill();

@@ -90,7 +90,7 @@ public final class Program {
 
     /** Runs to the end. A program over its time limit is killed and fails the test. */
     public Outcome run() {
-        try (Running running = start()) {
+        try (Running running = start(false)) {
             return running.await(limit);
         }
     }
@@ -100,8 +100,12 @@ public final class Program {
         return run().expectSuccess();
     }
 
-    /** Starts the program and leaves it running. */
+    /** Starts the program and leaves it running. A server with a log file follows {@link EmbeddedServers}. */
     public Running start() {
+        return start(true);
+    }
+
+    private Running start(boolean mayEmbed) {
         try {
             Path out = Files.createTempFile("us-out", ".txt");
             Path err = Files.createTempFile("us-err", ".txt");
@@ -111,7 +115,7 @@ public final class Program {
                     .redirectOutput(out.toFile())
                     .redirectError(err.toFile());
             builder.environment().putAll(environment);
-            return new Running(List.copyOf(command), builder.start(), out, err);
+            return new Running(List.copyOf(command), mayEmbed ? Launch.server(builder) : builder.start(), out, err);
         } catch (IOException e) {
             throw new UncheckedIOException(String.join(" ", command), e);
         }

@@ -1,5 +1,6 @@
 package dev.understudy.support;
 
+import dev.understudy.cli.server.EmbeddedServer;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * A database server as a process of its own, started as an operator would. Its socket, control socket, pidfile and log
- * are in the directory it was given, under its name.
+ * A database server, started as an operator would. It is a process unless the test has {@link EmbeddedServers}.
+ * Its socket, control socket, pidfile and log are in the directory it was given, under its name.
  */
 public final class ServerProcess implements AutoCloseable {
     private static final Pattern LISTENING = Pattern.compile("listening on http://\\S*:(\\d+)");
@@ -145,9 +146,11 @@ public final class ServerProcess implements AutoCloseable {
             builder.environment().merge("UNDERSTUDY_JVM_OPTIONS", jvmOptions,
                     (inherited, own) -> own.isEmpty() ? inherited : inherited.replace("-XX:+UseSerialGC", "") + " " + own);
             builder.environment().putAll(environment);
-            process = builder.start();
-            // No server outlives a test run that is interrupted.
-            Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+            process = Launch.server(builder);
+            if (!(process instanceof EmbeddedServer)) {
+                // No server outlives a test run that is interrupted.
+                Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -258,7 +261,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Ends the server without any warning to it, with SIGKILL. */
     public void kill() {
-        process.destroyForcibly();
+        Launch.kill(process);
         awaitEnd();
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -14,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@EmbeddedServers
 class BatchedDeletionTest {
     private static final String SCHEMA = """
             {"name":"D","version":"1.0.0","tables":{

@@ -9,6 +9,7 @@ import dev.understudy.data.json.JsonStream;
 import dev.understudy.data.schema.DatabaseSchema;
 import dev.understudy.data.schema.SchemaReader;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.ServerKind;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that checks references and collects rows after each transaction ends up with every row. */
+@EmbeddedServers
 class BatchedCopyTest {
     private static final int ROWS = 3_000;
     private static final String SCHEMA = """

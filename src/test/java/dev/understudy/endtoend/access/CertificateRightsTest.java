@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With --ssl-admin-certificates, a hypervisor has the same rights on every kind of server, and servers and administrators can use its port. */
 @Tag("long")
+@EmbeddedServers
 class CertificateRightsTest {
     private static final String DENIED = "permission error";
     private static final String ASSERT = "['S',{'op':'assert','lock':'l'},{'op':'insert','table':'Chassis','row':{'name':'%s'}}]";

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.serve.access.Right;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends every method as every principal, with valid and mutated parameters and in a random order. The server is active and its backup is dead, so no timer
  * changes its state, and any request that passed for a backup would show.
  */
+@EmbeddedServers
 class RandomRequestsTest {
     private static final int ROUNDS = 1;
 

@@ -3,6 +3,7 @@ package dev.understudy.endtoend.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Waiting;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members change their addresses in place, and keep their ids and data. */
 @Timeout(240)
 @Tag("long")
+@EmbeddedServers
 class AddressChangeTest {
 
     @TempDir

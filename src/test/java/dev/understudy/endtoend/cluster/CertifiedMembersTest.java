@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.Waiting;
 import dev.understudy.support.pair.Writers;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster whose servers have certificates of their own, and others that the same authority signed. */
 @Timeout(300)
 @Tag("long")
+@EmbeddedServers
 class CertifiedMembersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String OPTION = "--ssl-server-certificates=";
@@ -35,6 +37,7 @@ class CertifiedMembersTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void whoHasNoCertificateOfAServerIsNoMember() {
         Certificates certificates = Certificates.make(directory);
         List.of("nb1", "nb2", "nb3", "hv17").forEach(certificates::sign);

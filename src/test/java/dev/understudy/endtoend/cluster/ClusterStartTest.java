@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.cluster.file.MemberHint;
 import dev.understudy.support.Certificates;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -34,11 +35,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** How members start: with a log that a power cut has torn, without their keys, and before their address is there. */
 @Timeout(180)
 @Tag("long")
+@EmbeddedServers
 class ClusterStartTest {
     @TempDir
     Path directory;
 
     @Test
+    @EmbeddedServers(false)
     void whatAPowerCutTearsIsDroppedAndNothingElse() throws Exception {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             byte[] hint = null;

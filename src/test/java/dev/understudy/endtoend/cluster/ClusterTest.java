@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -27,11 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** How clusters begin, grow and shrink, and what their files say. */
 @Timeout(180)
 @Tag("long")
+@EmbeddedServers
 class ClusterTest {
     @TempDir
     Path directory;
 
     @Test
+    @EmbeddedServers(false)
     void aSingleServerKeepsEverythingAndItsFileCanBeRead() throws Exception {
         Path file;
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
@@ -245,6 +248,7 @@ class ClusterTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void whatIsLeftOfAClusterCanBeginAnother() {
         try (Cluster cluster = Cluster.ofLedger(directory, 2)) {
             cluster.write(0, 1, 1);
@@ -273,6 +277,7 @@ class ClusterTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void membersCanReachEachOtherByUnixSockets() throws Exception {
         Path sockets = Files.createDirectories(directory.resolve("longer-than-the-address-of-a-socket-".repeat(4)));
         String scheme = "unix:" + sockets.getFileName() + "/";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every member of a healthy cluster takes writes and conversions. */
 @Timeout(180)
 @Tag("long")
+@EmbeddedServers
 class ClusterWritesTest {
     private static Cluster cluster;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Servers that join, listen, or have damaged files end up as members, or say why they do not. */
 @Timeout(180)
 @Tag("long")
+@EmbeddedServers
 class JoinAndRepairTest {
     private static final Set<Ledger.Entry> WRITTEN = Set.of(new Ledger.Entry(1, 1));
     private static final Pattern LOST_ELECTION = Pattern.compile("round \\d+: result (REJECTED|TIMEOUT)");
@@ -42,6 +44,7 @@ class JoinAndRepairTest {
     Path directory;
 
     @Test
+    @EmbeddedServers(false)
     void aListenerOutlivesPausesOfTheLeaderAndRepairsAndHoldsUpNoJoin() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             int listener = addListener(cluster);
@@ -138,6 +141,7 @@ class JoinAndRepairTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aJoinThatIsStuckNamesItsCause() {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             signal(cluster, 0, "-STOP");
@@ -220,6 +224,7 @@ class JoinAndRepairTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aDamagedMemberNeitherVotesNorTouchesItsFilesUntilTheOthersHaveALeader() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 3)) {
             cluster.server(2).stop();

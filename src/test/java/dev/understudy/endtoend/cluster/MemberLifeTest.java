@@ -15,6 +15,7 @@ import dev.understudy.net.rpc.Network;
 import dev.understudy.serve.transact.RandomUuids;
 import dev.understudy.store.disk.FileLocks;
 import dev.understudy.store.disk.LocalDisk;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.pair.Ledger;
 import dev.understudy.support.pair.Waiting;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member that cannot go on is found, says why, and is one again as soon as it can. Needs root, for disks that fill up. */
 @Timeout(300)
 @Tag("long")
+@EmbeddedServers
 class MemberLifeTest {
     private static final int DISK_MEGABYTES = 24;
 
@@ -88,6 +90,7 @@ class MemberLifeTest {
 
     /** The election timer is longer than this test waits. */
     @Test
+    @EmbeddedServers(false)
     void aLeaderWhoseProcessEndsIsReplacedWithoutTheElectionTimer() {
         try (Cluster cluster = Cluster.ofLedger(directory, 3, 600_000)) {
             cluster.server(cluster.leader()).kill();
@@ -181,6 +184,7 @@ class MemberLifeTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void aLeaderKeepsItsTermThroughAPause() {
         try (Cluster cluster = Cluster.ofLedger(directory, 1)) {
             for (int timerMs = 2_000; timerMs <= 16_000; timerMs *= 2) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member's file holds all of its state, whatever tools do to the file and to its directory. */
 @Timeout(240)
 @Tag("long")
+@EmbeddedServers
 class OneFileTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int COPIES = 6;
@@ -98,6 +100,7 @@ class OneFileTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void everythingElseCanBeDeletedAndTheFileRenamed() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 2)) {
             cluster.write(0, 1, 1);
@@ -141,6 +144,7 @@ class OneFileTest {
      * and it sends nothing while a heartbeat is unanswered.
      */
     @Test
+    @EmbeddedServers(false)
     void transactionsThatWereNeverCommittedSoonLeaveTheFile() throws Exception {
         try (Cluster cluster = Cluster.withSickDisks(directory, 3, Cluster.PATIENT_TIMER_MS)) {
             int leader = cluster.leader();

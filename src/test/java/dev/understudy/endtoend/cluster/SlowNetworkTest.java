@@ -2,6 +2,7 @@ package dev.understudy.endtoend.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.Client;
 import dev.understudy.support.pair.Host;
 import dev.understudy.support.pair.Member;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A server joins, however slow the network is that brings it the database. Needs root. */
 @Timeout(300)
 @Tag("long")
+@EmbeddedServers
 class SlowNetworkTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.pair.Waiting;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster moves to TLS as MicroOVN moves it: each member leaves, and joins again with an {@code ssl:} address. */
 @Tag("long")
+@EmbeddedServers
 class TcpToSslTest {
     @TempDir
     Path directory;

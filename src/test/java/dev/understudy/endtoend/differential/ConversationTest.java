@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.ServerProcess;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * its parameters, with {@code '} for {@code "}. {@code send} before the method does not wait for the reply and
  * {@code reply} does so later; {@code reconnect} ends the session.
  */
+@EmbeddedServers
 class ConversationTest {
     private static final int SESSIONS = 3;
 

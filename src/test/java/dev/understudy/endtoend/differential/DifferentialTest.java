@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Seed;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Random stories told to two servers at once: they must answer alike. */
 @Tag("long")
+@EmbeddedServers
 class DifferentialTest {
     private static final String STORIES = "understudy.differential.stories";
     private static final int TRANSACTIONS = Integer.getInteger("understudy.differential.transactions", 8_000);

@@ -3,6 +3,7 @@ package dev.understudy.endtoend.differential;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Seed;
 import dev.understudy.support.ServerKind;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A client that does not wait for replies gets the same results through a server that forwards its writes as from Open vSwitch's standalone server. */
 @Tag("long")
+@EmbeddedServers
 class PipelinedDifferentialTest {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String DATABASE = "db";

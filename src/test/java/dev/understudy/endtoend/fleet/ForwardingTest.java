@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.Certificates;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The clients of a pair with --forward-writes use either server, and stay there when the roles change. */
 @Tag("long")
 @Timeout(300)
+@EmbeddedServers
 class ForwardingTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String READ = "{'op':'select','table':'SB_Global','where':[],'columns':['nb_cfg']}";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator manages real servers from one that is not active. */
 @Tag("long")
 @Timeout(300)
+@EmbeddedServers
 class ManageTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.LockClient;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a pair with --forward-writes, a lock is a barrier in every database. */
 @Timeout(180)
+@EmbeddedServers
 class PairLocksTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int ROUNDS = 20;

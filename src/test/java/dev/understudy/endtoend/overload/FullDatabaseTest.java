@@ -23,6 +23,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code -Dunderstudy.overload.rows=PATTERN} selects rows by names such as {@code CLUSTER/CONVERT}.
  */
-@Tag("release")
 class FullDatabaseTest {
     private static final int FILLED_PERCENT = 97;
     private static final int SAMPLE_SWITCHES = 100;
@@ -101,6 +101,15 @@ class FullDatabaseTest {
         }
     }
 
+    /** Each of these needs room for a second copy. */
+    @Tag("long")
+    @ParameterizedTest(name = "{0}/{1}")
+    @CsvSource({"STANDALONE,CONVERT", "PAIR,DIFFERENT_COPY", "CLUSTER,CONVERT", "RELAY,DIFFERENT_COPY", "BACKUP_OF_OPEN_VSWITCH,SIMILAR_COPY"})
+    void eachModelReplacesAFullDatabase(Model model, Operation operation) {
+        noServerRunsOutOfMemory(model, operation);
+    }
+
+    @Tag("release")
     @ParameterizedTest(name = "{0}/{1}")
     @MethodSource("rows")
     void noServerRunsOutOfMemory(Model model, Operation operation) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.Certificates;
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Status, check and drain agree on whether another server could take this one's clients. */
 @Tag("long")
 @Timeout(180)
+@EmbeddedServers
 class SuccessorTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String COLUMN = "db:D,T,name";

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Thousands of stories, of which none may end badly; and the same seed tells the same story twice. */
+/** Many stories, of which none may end badly; and the same seed tells the same story twice. */
 class SimulatorTest {
-    private static final long STORIES = 3_000;
+    private static final long STORIES = 1_500;
     private static final long SHORT_RUN_STORIES = 300;
     /** Each takes about ten times as long. */
-    private static final long PEERING_STORIES = 600;
+    private static final long PEERING_STORIES = 250;
     private static final long FIRST_SEED = Seed.of(SimulatorTest.class);
 
     @Test

@@ -2,6 +2,7 @@ package dev.understudy.serve.timeline;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Endpoint;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An active server consults the shared register before it plans a restore. */
+@EmbeddedServers
 class DeposedActiveTest {
     /** Accepts every proposal, until a file dictates the value. */
     private static final String REGISTER = """

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.data.engine.Provenance;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
@@ -22,11 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a forced promotion takes away stays in the archive of the server that had it, followed by its rollback. */
 @Tag("long")
+@EmbeddedServers
 class ForcedPromotionTest {
     @TempDir
     Path directory;
 
     @Test
+    @EmbeddedServers(false)
     void bothArchivesContinueWithoutAGap() throws IOException {
         try (Servers servers = new Servers(Servers.Model.PAIR, directory, Network.NAME, Network.create(directory))) {
             servers.transact(0, Network.addSwitch("red") + Network.comment("shared"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Servers;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What undo and restore change, refuse and leave out in a northbound database. The tests share a server, and use different names. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EmbeddedServers
 class PlanTest {
     private Path directory;
     private Servers servers;

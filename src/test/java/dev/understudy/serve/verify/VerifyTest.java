@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.serve.timeline.Network;
 import dev.understudy.store.record.Sha1;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A value that is altered in one server's file, with the checksum of its record put right, is found and named. */
 @Tag("long")
+@EmbeddedServers
 class VerifyTest {
     private static final Pattern RECORD = Pattern.compile("(OVSDB \\w+ \\d+ )(\\w{40})\n(.*\n)");
 

@@ -53,6 +53,11 @@ public final class TestServer implements AutoCloseable {
         return new TestServer(new ServerOptions(directory, Durability.PEER, TlsNames.NONE, true, 1, Tape.NONE, failover, null, true, null));
     }
 
+    /** Closes any server so that the others see a crash. Its files are closed in order. */
+    public static void vanish(Server server) {
+        server.vanish();
+    }
+
     /** This server as its connections to other servers see it. */
     public LocalServer home() {
         return server.participations();

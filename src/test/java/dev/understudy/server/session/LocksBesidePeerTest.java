@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.server.assembly.TestServer;
+import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Seed;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several clients lock, steal, unlock and leave at random, on the peer and on this server: each hears the same from both. */
+@EmbeddedServers
 class LocksBesidePeerTest {
     private static final int CLIENTS = 4;
     private static final int STEPS = 600;

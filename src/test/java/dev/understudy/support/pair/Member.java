@@ -1,5 +1,6 @@
 package dev.understudy.support.pair;
 
+import dev.understudy.support.Launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -104,7 +105,7 @@ public final class Member implements AutoCloseable {
         builder.environment().put("OVS_LOGDIR", host.runDirectory().toString());
         builder.environment().put("OVS_DBDIR", host.disk().toString());
         try {
-            process = builder.start();
+            process = Launch.server(builder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -147,7 +148,7 @@ public final class Member implements AutoCloseable {
 
     /** SIGKILL. */
     public void kill() {
-        process.destroyForcibly();
+        Launch.kill(process);
         awaitEnd();
     }
 

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Ports of the loopback, for servers that are about to be started. */
 public final class Ports {
     /** All ranges end below 32768, from where Linux gives ports to connections. */
-    private static final int RANGE_PORTS = 3_000;
-    private static final int RANGES = 4;
+    private static final int RANGE_PORTS = 2_000;
+    private static final int RANGES = 6;
     /** Each test JVM of a build has its own range, because a port is free while its server restarts. */
     private static final int FIRST = 20_000 + Integer.getInteger("understudy.fork", 0) % RANGES * RANGE_PORTS;
     private static final int END = FIRST + RANGE_PORTS;

@@ -40,8 +40,7 @@ record ArchiveBackupCommand(Server server, DefaultDirectories directories, Rclon
     /** @param destination null if the server has no {@code --backup-to} */
     private record Plan(BackupPlace destination, List<Job> jobs) {}
 
-    /** @param isWatched false if the server is of release 1.0.0, which may still run after an upgrade of the package */
-    private record Job(String database, Path archive, boolean isWatched) {}
+    private record Job(String database, Path archive) {}
 
     /** Copies to the server's destination, or to the timer's directory. */
     int toDefault(List<String> commandLine) {
@@ -87,18 +86,10 @@ record ArchiveBackupCommand(Server server, DefaultDirectories directories, Rclon
     }
 
     private Plan plan() {
-        List<String> lines;
-        try {
-            lines = server.ask("backup-plan", Stream.ofNullable(database).toList()).lines().toList();
-        } catch (ArchiveException e) {
-            if (!e.getMessage().contains("is not a valid command")) {
-                throw e;
-            }
-            return new Plan(null, List.of(new Job(database, Path.of(flush(database).getFirst()), false)));
-        }
+        List<String> lines = server.ask("backup-plan", Stream.ofNullable(database).toList()).lines().toList();
         String name = lines.get(1).isEmpty() ? ThisHost.name() : lines.get(1);
         return new Plan(lines.getFirst().isEmpty() ? null : new BackupPlace(lines.getFirst()).resolve(name),
-                lines.stream().skip(2).map(line -> line.split(" ", 2)).map(words -> new Job(words[0], Path.of(words[1]), true)).toList());
+                lines.stream().skip(2).map(line -> line.split(" ", 2)).map(words -> new Job(words[0], Path.of(words[1]))).toList());
     }
 
     private Job only(Plan plan) {
@@ -152,9 +143,7 @@ record ArchiveBackupCommand(Server server, DefaultDirectories directories, Rclon
     }
 
     private void report(Job job, String... result) {
-        if (job.isWatched) {
-            server.ask("backup-result", Stream.concat(Stream.of(job.database), Stream.of(result)).toList());
-        }
+        server.ask("backup-result", Stream.concat(Stream.of(job.database), Stream.of(result)).toList());
     }
 
     /** Null if the place is reached over the network. */

@@ -201,7 +201,7 @@ final class ServerCommands {
         }
         SiteCommands site = new SiteCommands(this, instances, database.isEmpty() ? servers() : List.of(server()), database);
         if (!site.isKnown()) {
-            throw new FatalException("only a running data server of a release after 1.0.0 shows the site; for this host, run: understudy status");
+            throw new FatalException("only a running data server shows the site; for this host, run: understudy status");
         }
         print(flags.contains(JSON) ? json(site) : SiteTable.text(site.rows()));
         return flags.contains(CHECK) ? site.status() : 0;
@@ -384,7 +384,7 @@ final class ServerCommands {
         };
     }
 
-    /** The text of a reply or a refusal, safe for a terminal. A server of release 1.0.0 does not escape it. */
+    /** The text of a reply or a refusal, safe for a terminal. */
     static String text(JsonRpcMessage answer) {
         return PlainText.block((answer.kind() == JsonRpcMessage.Kind.ERROR ? answer.error() : answer.result()).readString());
     }

@@ -44,7 +44,7 @@ final class SiteCommands {
                 return JsonRecords.read(answer.result().readString().getBytes(StandardCharsets.UTF_8), SiteRow.Site.class).site().stream()
                         .map(row -> row.from(instance)).toList();
             }
-            // A witness, or a server that has not been restarted since the upgrade from 1.0.0.
+            // A witness has no such command.
             JsonRpcMessage status = servers.call(instance, "understudy/status", List.of("--check"));
             return List.of(SiteRow.ofInstance(instance, status.hasResult() ? ServerCommands.text(status).split("\n", 2)[0] : SiteRow.UNKNOWN));
         } catch (FatalException e) {
@@ -139,7 +139,7 @@ final class SiteCommands {
                 throw new FatalException("nothing was changed, because the instance " + instance + switch (silent.health()) {
                     case SiteRow.STOPPED -> " is not running";
                     case SiteRow.UNREACHABLE -> " cannot be reached (are you root or its user?)";
-                    default -> " still runs an earlier version";
+                    default -> " does not list its servers";
                 } + "; name one instance at a time with -t: " + String.join(", ", rows.keySet()));
             }
             (has(instance, isMeant) ? chosen : skipped).add(instance);

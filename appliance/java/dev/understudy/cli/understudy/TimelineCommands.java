@@ -190,7 +190,7 @@ final class TimelineCommands {
     /** The option with which the server commits only this plan. */
     private static String fingerprint(String plan) {
         return plan.lines().filter(line -> line.startsWith("-- " + Timeline.CONFIRMATION)).map(line -> line.substring(line.lastIndexOf(' ') + 1)).findFirst()
-                .orElseThrow(() -> new FatalException("nothing was changed, because the plan has no fingerprint; upgrade the server to 1.0.0 or later"));
+                .orElseThrow(() -> new FatalException("nothing was changed, because the plan has no fingerprint"));
     }
 
     private int backUp(List<String> operands) {

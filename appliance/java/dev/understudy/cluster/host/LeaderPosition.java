@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Finds out how far the leader has come. If the value of {@link ClusterMessage#POSITION} is a number, the leader first commits an entry, which a deposed
- * one cannot. Release 1.0.0 ignores the value. Thread-safe.
+ * one cannot. Thread-safe.
  */
 record LeaderPosition(ClusterWriter writer, CommitProgress progress, MemberSupervisor supervisor, ClusterAvailability availability) {
     /** As {@link dev.understudy.serve.transact.Copies#catchUp}. */

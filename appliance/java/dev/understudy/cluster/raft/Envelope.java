@@ -9,14 +9,11 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What each request states beyond Ratis' own header, which names the cluster. It travels as a protobuf field in front of the request, which Ratis skips.
@@ -33,8 +30,6 @@ record Envelope(String sender, String address, long run, long ticket, Subject su
     static final long ANY_TERM = Long.MAX_VALUE;
 
     private static final int FIELD = 2_000;
-    private static final AtomicBoolean HAS_REPORTED_MISSING = new AtomicBoolean();
-    private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     /**
      * The part that differs from request to request.
@@ -67,11 +62,7 @@ record Envelope(String sender, String address, long run, long ticket, Subject su
     static Envelope of(byte[] request) throws IOException {
         DataInputStream in = field(request);
         if (in == null) {
-            String reason = "the request does not state its sender's run and term; if that server runs a 0.1.0 build, upgrade it";
-            if (!HAS_REPORTED_MISSING.getAndSet(true)) {
-                LOG.warn("refused a Raft request, and will not log further ones of its kind: {}", reason);
-            }
-            throw new IOException(reason);
+            throw new IOException("the request does not state its sender's run and term");
         }
         return new Envelope(in.readUTF(), in.readUTF(), in.readLong(), in.readLong(), new Subject(in.readUTF(), in.readLong(),
                 in.readBoolean() ? new LogMark(in.readLong(), in.readLong(), in.readLong(), UuidAtom.of(in.readLong(), in.readLong())) : null));

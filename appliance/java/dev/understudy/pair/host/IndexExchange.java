@@ -5,6 +5,7 @@ import dev.understudy.data.json.JsonToken;
 import dev.understudy.data.json.JsonWriter;
 import dev.understudy.pair.peering.Participation;
 import dev.understudy.pair.peering.Peers;
+import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleStatus;
 import dev.understudy.serve.role.ServerId;
@@ -14,7 +15,7 @@ import java.util.function.Function;
 
 /**
  * Keeps the {@link StateIndex} of a follower equal to its source's. The follower sends {@code {"shown":[INDEX,RECORD]}}, and the source answers {@code
- * {"offset":OFFSET}}. They use the channel that compares contents, which is open to replicas too, and where version 1.0.0 answers without an offset.
+ * {"offset":OFFSET}}. They use the channel that compares contents, which is open to replicas too.
  */
 final class IndexExchange {
     private static final String SHOWN = "shown";
@@ -55,40 +56,35 @@ final class IndexExchange {
         long record = index.shownRecord();
         JsonWriter question = new JsonWriter().beginObject().name(SHOWN).beginArray().value(index.value().orElse(0)).value(record).endArray().endObject();
         asking = channel.apply(question.toByteArray()).orTimeout(PERIOD_MS, TimeUnit.MILLISECONDS).thenAccept(answer -> {
-            JsonReader reader = open(answer, OFFSET);
-            if (reader == null) {
-                answeredIn = epoch;
-                return;
-            }
-            long offset = reader.readLong();
+            long offset = ForwardMessage.extra(answer, OFFSET);
             answeredIn = offset > 0 ? epoch : null;
-            index.adopt(source, offset, record);
+            index.adopt(offset, record);
         });
     }
 
     static boolean isQuestion(byte[] message) {
-        return open(message, SHOWN) != null;
+        return open(message) != null;
     }
 
     /** @param follower null unless it is authenticated as a server; the report of any other is ignored */
     static byte[] answer(StateIndex index, ServerId follower, byte[] question) {
-        JsonReader reader = open(question, SHOWN);
+        JsonReader reader = open(question);
         reader.beginArray();
         long shown = reader.nextElement() ? reader.readLong() : 0;
         long record = reader.nextElement() ? reader.readLong() : 0;
         if (follower != null) {
-            index.hear(follower, shown, record);
+            index.hear(shown, record);
         }
         return new JsonWriter().beginObject().name(OFFSET).value(index.offsetFor(record)).endObject().toByteArray();
     }
 
-    /** A reader at the value of the message's first member, or null if that has another name. */
-    private static JsonReader open(byte[] message, String name) {
+    /** A reader at the value of a follower's question; null for any other message. */
+    private static JsonReader open(byte[] message) {
         JsonReader reader = new JsonReader(message);
         if (reader.peek() != JsonToken.OBJECT) {
             return null;
         }
         reader.beginObject();
-        return reader.nextMember() && reader.name().equals(name) ? reader : null;
+        return reader.nextMember() && reader.name().equals(SHOWN) ? reader : null;
     }
 }

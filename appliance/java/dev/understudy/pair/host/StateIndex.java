@@ -1,12 +1,8 @@
 package dev.understudy.pair.host;
 
-import dev.understudy.pair.protocol.PersistentFacts;
 import dev.understudy.serve.role.ClientService;
 import dev.understudy.serve.role.Epoch;
-import dev.understudy.serve.role.ServerId;
-import java.util.HashSet;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -24,8 +20,6 @@ final class StateIndex {
     private final LongSupplier dateMs;
     /** Whether the database was in a pair that had no index, so that its clients may not expect one. */
     private final boolean wasPaired;
-    /** The authenticated servers that have shown that they keep an index too. */
-    private final Set<ServerId> indexed = new HashSet<>();
     private volatile long shownRecord;
     /** 0 until there is one. */
     private long offset;
@@ -67,7 +61,7 @@ final class StateIndex {
 
     /** The index, which never decreases. A new, empty server shows 0, because the Python library accepts any server that shows none. */
     synchronized OptionalLong value() {
-        if (service instanceof ClientService.Active(Epoch epoch) && !epoch.equals(chosenFor) && (offset > 0 || doAllKeepIndex())) {
+        if (service instanceof ClientService.Active(Epoch epoch) && !epoch.equals(chosenFor)) {
             choose(epoch);
         }
         if (offset == 0) {
@@ -87,18 +81,6 @@ final class StateIndex {
         chosenFor = epoch;
     }
 
-    /** A client that has seen an index refuses a server of version 1.0.0, which shows none. So the first index waits for the end of a rolling upgrade. */
-    private boolean doAllKeepIndex() {
-        PersistentFacts known = facts.facts();
-        if (known == null) {
-            return true;
-        }
-        Set<ServerId> others = new HashSet<>(known.members());
-        others.removeIf(member -> member.name().equals(facts.server()));
-        return others.isEmpty() || others.stream().anyMatch(indexed::contains)
-                && others.stream().filter(known.register().inSync()::contains).allMatch(indexed::contains);
-    }
-
     private boolean hasLost() {
         return facts.facts() != null && facts.facts().hasLost();
     }
@@ -107,8 +89,7 @@ final class StateIndex {
      * Takes the report of an authenticated follower. If it has shown a higher index, as after a split brain, the index here rises to match, or the
      * follower's clients would refuse this server for good.
      */
-    synchronized void hear(ServerId follower, long index, long record) {
-        indexed.add(follower);
+    synchronized void hear(long index, long record) {
         if (index > 0 && index <= INDEX_LIMIT && record >= 0) {
             setOffset(index - record);
         }
@@ -121,8 +102,7 @@ final class StateIndex {
     }
 
     /** Takes the source's answer to {@link #offsetFor}. */
-    synchronized void adopt(ServerId source, long sourceOffset, long record) {
-        indexed.add(source);
+    synchronized void adopt(long sourceOffset, long record) {
         if (sourceOffset > offset && sourceOffset <= INDEX_LIMIT) {
             setOffset(sourceOffset);
             firstRecord = record;

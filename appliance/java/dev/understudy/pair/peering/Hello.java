@@ -26,7 +26,7 @@ import java.util.TreeMap;
  * @param instance another one each time a server is started, so that it knows itself
  * @param key what only those are told that this server was told to connect to, or null
  * @param fingerprint by which who has the key is known, or null
- * @param partners the fingerprints of the other servers that it knows; optional, because version 1.0.0 sends none
+ * @param partners the fingerprints of the other servers that it knows
  * @param databases what it has, by name
  */
 record Hello(long protocol, @JsonSetter(nulls = Nulls.FAIL) ServerId server, String instance, String key, String fingerprint,

@@ -63,19 +63,19 @@ final class MessageReader {
         boolean replica = bool();
         List<Position> probes = probes();
         Position told = positionOrNull();
-        return new Message.Follow(epoch, question, probes, replica, told, reader.nextElement() && boolHere()); // Version 1.0.0 sends no flag.
+        return new Message.Follow(epoch, question, probes, replica, told, bool());
     }
 
     private Message.Common common(Epoch epoch) {
         long question = number();
         boolean behind = bool();
         Position position = positionOrNull();
-        return new Message.Common(epoch, question, position, behind, reader.nextElement() ? branches() : List.of());
+        return new Message.Common(epoch, question, position, behind, branches());
     }
 
-    /** Version 1.0.0 sends none. */
     private List<Ancestry.Branch> branches() {
         List<Ancestry.Branch> branches = new ArrayList<>();
+        next();
         reader.beginArray();
         while (reader.nextElement()) {
             require(branches.size() < Ancestry.LIMIT, "more than " + Ancestry.LIMIT + " branches");
@@ -181,10 +181,6 @@ final class MessageReader {
 
     boolean bool() {
         next();
-        return boolHere();
-    }
-
-    private boolean boolHere() {
         require(reader.peek() == JsonToken.BOOLEAN, "boolean expected");
         return reader.readBoolean();
     }

@@ -184,7 +184,7 @@ public final class Peers implements Participation.Post, AutoCloseable {
         if (theirs.instance().equals(instance)) {
             return SELF;
         } else if (theirs.protocol() < Hello.PROTOCOL) {
-            return "server " + theirs.server() + " runs a build before version 1.0.0; upgrade it";
+            return "server " + theirs.server() + " speaks an older protocol; upgrade it";
         } else if ((link.isDialled() ? theirs.fingerprint() : theirs.key()) == null) {
             return "server " + theirs.server() + " has sent no key";
         } else if (theirs.server().equals(self())) {

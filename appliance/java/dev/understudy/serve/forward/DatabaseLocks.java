@@ -34,12 +34,13 @@ final class DatabaseLocks {
     /** How long a new leader waits for the members to report their holders. A holder that is reported later may lose its lock. */
     private static final int GATHERING_LIMIT_MS = 1_000;
     private static final String LAST_REQUEST = "last_request";
+    /** Every report has this member. Only a leader of release 1.1.0 reads it. */
+    private static final String EVERY_DATABASE = "every_database";
     private static final byte[] ASK = new JsonWriter().beginObject().name(ForwardMessage.HOLDERS).nullValue().endObject().toByteArray();
     private static final Logger LOG = LoggerFactory.getLogger("raft");
 
     private final Decider database;
     private final LockTable table;
-    private final boolean isFirst;
     private final AtomicLong reports;
     private final ScheduledExecutorService timer;
     private final AtomicBoolean isLookDue = new AtomicBoolean();
@@ -138,10 +139,9 @@ final class DatabaseLocks {
     }
 
     /** @param reports numbers the reports of this start of the server */
-    DatabaseLocks(Decider database, LockTable table, boolean isFirst, AtomicLong reports, ScheduledExecutorService timer) {
+    DatabaseLocks(Decider database, LockTable table, AtomicLong reports, ScheduledExecutorService timer) {
         this.database = database;
         this.table = table;
-        this.isFirst = isFirst;
         this.reports = reports;
         this.timer = timer;
         this.leaseEndMs = database.nowMs() + HOLD_LIMIT_MS;
@@ -328,11 +328,11 @@ final class DatabaseLocks {
         for (LockTable.Claim claim : lines.claims()) {
             report.beginArray().value(claim.number()).value(claim.lock()).value(claim.state().name()).value(claim.stole()).endArray();
         }
-        report.endArray().name(LAST_REQUEST).value(lines.version()).name(LockDecision.EVERY_DATABASE).value(true).endObject();
+        report.endArray().name(LAST_REQUEST).value(lines.version()).name(EVERY_DATABASE).value(true).endObject();
         database.ask(leader, report.toByteArray()).whenComplete((answer, failure) -> {
             // A grant that is this late would be revoked again at once.
             boolean isInTime = failure == null && database.nowMs() - nowMs < HOLD_LIMIT_MS;
-            answered(leader, reportedTerm, lines.version(), nowMs, isInTime ? LockDecision.read(answer, lines, isFirst) : null);
+            answered(leader, reportedTerm, lines.version(), nowMs, isInTime ? LockDecision.read(answer) : null);
         });
     }
 
@@ -364,7 +364,7 @@ final class DatabaseLocks {
     synchronized byte[] take(JsonReader report) {
         look();
         if (!leads || isClosed) {
-            return LockDecision.refusal(report.text());
+            return LockDecision.REFUSAL;
         }
         report.beginArray();
         report.nextElement();
@@ -382,7 +382,7 @@ final class DatabaseLocks {
         report.nextElement();
         long number = report.readLong();
         if (number <= other.lastReport) {
-            return LockDecision.refusal(report.text());
+            return LockDecision.REFUSAL;
         }
         long lastRequest = ForwardMessage.extra(report.text(), LAST_REQUEST);
         other.lastReport = number;
@@ -454,16 +454,19 @@ final class DatabaseLocks {
      * Judges the {@code assert} of another member's client.
      *
      * @param origin the start of that member
-     * @param number its number for the request. Release 1.0.0 grants a steal at once, so one that no report covers yet succeeds
+     * @param number its number for the request
      */
     Verdict judge(String origin, long number, String lock) {
         Other other = others.get(origin);
         if (other == null || !other.isEntered) {
             boolean isFree = leads ? table.isUntouched(lock) : !table.isHeld(lock);
-            return isFree ? Verdict.HOLDS : isFirst ? Verdict.UNREPORTED : Verdict.UNREPORTED_IN_LATER_DATABASE;
+            return isFree ? Verdict.HOLDS : Verdict.UNREPORTED;
         }
         boolean isCovered = number <= other.lastRequest;
         Remote client = other.clients.get(number);
-        return (client == null ? !isCovered : client.holds()) ? Verdict.HOLDS : Verdict.LOST;
+        if (client == null) {
+            return isCovered ? Verdict.LOST : Verdict.UNREPORTED;
+        }
+        return client.holds() ? Verdict.HOLDS : Verdict.LOST;
     }
 }

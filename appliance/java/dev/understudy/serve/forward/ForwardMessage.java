@@ -33,27 +33,15 @@ public final class ForwardMessage {
      * @throws JsonException if the message has no such member
      */
     public static long extra(byte[] message, String name) {
-        JsonReader value = find(message, name);
-        if (value == null) {
-            throw new JsonException("the message lacks the member \"" + name + "\"");
-        }
-        return value.readLong();
-    }
-
-    static boolean has(byte[] message, String name) {
-        return find(message, name) != null;
-    }
-
-    private static JsonReader find(byte[] message, String name) {
         JsonReader reader = new JsonReader(message);
         reader.beginObject();
         while (reader.nextMember()) {
             if (reader.name().equals(name)) {
-                return reader;
+                return reader.readLong();
             }
             reader.skipValue();
         }
-        return null;
+        throw new JsonException("the message lacks the member \"" + name + "\"");
     }
 
     /** The text of the next value. */

@@ -12,13 +12,13 @@ import dev.understudy.data.json.JsonReader;
  */
 record ForwardedBatch(String from, String origin, long term, JsonReader transactions) {
     /**
-     * The origin of a transaction travels among its client's locks, behind this mark, because release 1.0.0 accepts no further member. No lock can have such
-     * a name. Its number is the same for all transactions of a connection, so that they share their turns.
+     * The origin of a transaction travels among its client's locks, behind this mark. No lock can have such a name.
+     * Its number is the same for all transactions of a connection, so that they share their turns.
      */
     static final String ORIGIN_MARK = "=";
-    /** Travels in the same way, if the client holds locks. It says that the member reports them in every database, which release 1.0.0 does not. */
+    /** Travels in the same way, if the client holds locks. Without it, a leader of release 1.1.0 can accept an assert that it has not checked. */
     static final String REPORTS_MARK = "+";
-    /** The second member of a message. Release 1.0.0 answers {@link #REPEAT} only if it is there. */
+    /** The second member of a message. It states that the sender understands {@link #REPEAT}. */
     static final String REPEATS = "repeats";
     /** In place of an answer: the transaction had no effect, and its member is to send it again with the locks that the client holds now. */
     static final byte[] REPEAT = {'0'};

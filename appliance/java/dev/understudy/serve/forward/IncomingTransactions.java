@@ -27,9 +27,6 @@ import java.util.function.Predicate;
 public final class IncomingTransactions {
     public static final long NO_TERM = 0;
 
-    /** A member of release 1.0.0 with another first database never reports here. Its asserts fail after so many repeats, which take a few seconds. */
-    private static final int UNREPORTED_LIMIT_REPEATS = 300;
-
     /** An answer exists several times on its way, above all in a cluster's log. */
     private static final int ANSWER_COPIES = 4;
 
@@ -80,7 +77,6 @@ public final class IncomingTransactions {
         private final Map<Long, PendingTransaction> open = new HashMap<>();
         private final Map<Long, Lane> lanes = new HashMap<>();
         private long last;
-        private int unreported;
 
         Origin(String member) {
             this.member = member;
@@ -140,12 +136,7 @@ public final class IncomingTransactions {
             String key = identity.principal().lockKey(lock);
             Long number = identity.locks().get(key);
             SharedLocks.Verdict verdict = number == null ? SharedLocks.Verdict.LOST : leadership.judge(name, number, key);
-            if (verdict == SharedLocks.Verdict.UNREPORTED_IN_LATER_DATABASE) {
-                verdict = identity.locks().containsKey(ForwardedBatch.REPORTS_MARK) ? SharedLocks.Verdict.UNREPORTED : SharedLocks.Verdict.HOLDS;
-            }
-            boolean isUnreported = verdict == SharedLocks.Verdict.UNREPORTED;
-            origin.unreported = isUnreported ? Math.min(origin.unreported + 1, UNREPORTED_LIMIT_REPEATS) : 0;
-            mustRepeat = hasWaited || isUnreported && origin.unreported < UNREPORTED_LIMIT_REPEATS;
+            mustRepeat = hasWaited || verdict == SharedLocks.Verdict.UNREPORTED;
             return verdict == SharedLocks.Verdict.HOLDS && !mustRepeat;
         }
 

@@ -56,10 +56,8 @@ public final class SharedLocks {
     /** What a leader knows of a client that held a lock when its member forwarded a transaction. */
     public enum Verdict {
         HOLDS, LOST,
-        /** The member has yet to report its clients, and the lock may have gone to another one. */
-        UNREPORTED,
-        /** The same in a database other than the first, where a member of release 1.0.0 never reports. */
-        UNREPORTED_IN_LATER_DATABASE
+        /** The member has yet to report this client, and the lock may have gone to another one. */
+        UNREPORTED
     }
 
     /** @param deciders clusters before pairs, each by name */
@@ -109,7 +107,7 @@ public final class SharedLocks {
             if (i == tables.size()) {
                 tables.add(first.another());
             }
-            next.add(new DatabaseLocks(now.get(i), tables.get(i), i == 0, reports, timer));
+            next.add(new DatabaseLocks(now.get(i), tables.get(i), reports, timer));
         }
         databases = List.copyOf(next);
         if (next.isEmpty()) {
@@ -135,7 +133,7 @@ public final class SharedLocks {
     /** Another member tells who is in line there; returns what to answer. The reader is at the array. */
     public byte[] take(Decider database, JsonReader report) {
         refresh();
-        return find(database).map(locks -> locks.take(report)).orElseGet(() -> LockDecision.refusal(report.text()));
+        return find(database).map(locks -> locks.take(report)).orElse(LockDecision.REFUSAL);
     }
 
     /** See {@link DatabaseLocks#judge}. */

@@ -57,7 +57,7 @@ public record Profile(SortedMap<String, String> settings, String fault, Offer of
     public String encode() {
         JsonWriter out = new JsonWriter().beginObject().name(FAULT).value(fault);
         settings.forEach((name, value) -> out.name(name).value(value));
-        // A string, because version 1.0.0 reads no other values.
+        // A string, like every value that decode() reads.
         Optional.ofNullable(offer).map(Offer::encode).filter(text -> text.length() <= OFFER_LIMIT_CHARACTERS).ifPresent(text -> out.name(OFFER).value(text));
         return new String(out.endObject().toByteArray(), StandardCharsets.UTF_8);
     }

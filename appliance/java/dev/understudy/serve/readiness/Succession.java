@@ -31,7 +31,7 @@ final class Succession {
         this.spare = new ArrayList<>(other.remotes().stream().filter(theirs -> own.remotes().stream().noneMatch(theirs::isAt)).toList());
     }
 
-    /** The first reason why it would not. A server without an offer, such as a witness or version 1.0.0, is judged by its faults and its policy. */
+    /** The first reason why it would not. A server without an offer, such as a witness, is judged by its faults and its policy. */
     static Optional<Finding> obstacle(Profile own, Collection<Demand> demands, String peer, Profile other) {
         if (!other.fault().isEmpty()) {
             return Optional.of(new Finding(FindingCode.PEER_PROBE, peer, Health.DEGRADED, peer + " reports: " + other.fault(),

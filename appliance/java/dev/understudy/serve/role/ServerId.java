@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * hold. Check a name from the network with {@link #isValid} first.
  */
 public record ServerId(@JsonValue String name) implements Comparable<ServerId> {
-    /** Release 1.0.0 also accepts spaces before a --server-name, and an equals sign and more text after it. Its servers must still be able to pair. */
+    /** Allows spaces before a name, and an equals sign and more text after it. Existing pairs may have stored such names. */
     private static final Pattern PADDED = Pattern.compile(" {0,8}([^=]*)(?:=[^\\p{C}\\p{Zl}\\p{Zp}]{0,64})?");
 
     /**

@@ -102,7 +102,7 @@ public final class PendingTransaction {
 
     /** How the {@link #origin} of an operator's undo or restore begins. */
     public static final String OPERATOR_ORIGIN = "socket=control";
-    /** Its request id, which reaches the leader unchanged. Release 1.0.0, which makes no reservations, uses 0. */
+    /** Its request id, which reaches the leader unchanged. */
     public static final int OPERATOR_ID = -1;
 
     /** A request longer than this is not executed on an I/O loop. */

@@ -11,7 +11,7 @@ import dev.understudy.serve.transact.Siblings;
  * @param clients how many of its clients can be moved. A client counts once it has resumed
  * @param moved how many it has disconnected for this request
  * @param isReady whether it serves all its databases, and does not drain
- * @param profile null from version 1.0.0, which also ignores it
+ * @param profile null only in {@link #UNKNOWN}
  */
 record Load(long clients, long moved, boolean isReady, boolean takesWrites, Profile profile) {
     /** Of a server that does not answer. */
@@ -44,7 +44,7 @@ record Load(long clients, long moved, boolean isReady, boolean takesWrites, Prof
         JsonReader array = new JsonReader(answer);
         array.beginArray();
         return new Load(next(array).readLong(), next(array).readLong(), next(array).readBoolean(), next(array).readBoolean(),
-                array.nextElement() ? Profile.decode(array.readString()) : null);
+                Profile.decode(next(array).readString()));
     }
 
     private static JsonReader next(JsonReader array) {

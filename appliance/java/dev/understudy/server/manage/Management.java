@@ -77,17 +77,17 @@ public final class Management {
     private Answer answer(Request request, Topology topology) {
         try {
             return switch (request.kind()) {
-                case REPORT -> new Answer(Survey.report(server, request.database(), topology), null, null, null);
-                case OPEN -> new Answer(null, tickets.issue(), null, null);
+                case REPORT -> new Answer(Survey.report(server, request.database(), topology), null, null);
+                case OPEN -> new Answer(null, tickets.issue(), null);
                 case RUN -> new Answer(null, null,
-                        tickets.run(request.ticket(), request.order(), (order, abandoned) -> orders.start(request.database(), order, abandoned)), null);
+                        tickets.run(request.ticket(), request.order(), (order, abandoned) -> orders.start(request.database(), order, abandoned)));
                 case ABANDON -> {
                     tickets.abandon(request.ticket());
                     yield Answer.EMPTY;
                 }
             };
         } catch (AdministrationException e) {
-            return new Answer(null, null, new RequestOutcome(false, e.getMessage()), null);
+            return new Answer(null, null, new RequestOutcome(false, e.getMessage()));
         }
     }
 
@@ -233,9 +233,6 @@ public final class Management {
                         : "lost contact with " + label + " during the command; check the result with: understudy status");
             } else if (answer == null) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
-            } else if (answer.outdated() != null) {
-                return new RequestOutcome(false, topology.label(answer.outdated()) + " runs an earlier version, which takes no commands from other servers; on "
-                        + label + ", run: " + order.command(topology));
             } else if (answer.outcome() != null) {
                 // To the operator, "this server" is the one on which the command was typed.
                 return label == null ? answer.outcome() : new RequestOutcome(answer.outcome().done(), answer.outcome().text().replace("this server", label));

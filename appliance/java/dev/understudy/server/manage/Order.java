@@ -13,16 +13,4 @@ record Order(Action action, String target, boolean forced) {
     Order {
         Objects.requireNonNull(action, "no action");
     }
-
-    /** The command line that does the same on that server, also in version 1.0.0. */
-    String command(Topology topology) {
-        return switch (action) {
-            case SWITCHOVER -> topology.isCluster()
-                    ? "understudy appctl -t INSTANCE cluster/transfer-leadership " + topology.database() + (target == null ? "" : " " + target)
-                    : "understudy switchover " + topology.database() + (target == null ? "" : " " + target);
-            case DRAIN -> "understudy drain" + (forced ? " --force" : "");
-            case CANCEL -> "understudy drain --cancel";
-            case REBALANCE -> "understudy rebalance";
-        };
-    }
 }

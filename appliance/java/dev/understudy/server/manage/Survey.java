@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 final class Survey {
     private static final int INQUIRY_LIMIT_MS = 2_000;
     private static final String REPLICA = "replica";
-    private static final String VERSION_WITHOUT_REPORTS = "1.0.0";
 
     private final ManagedServer server;
     private final Topology topology;
@@ -54,7 +53,7 @@ final class Survey {
     /** Blocks. */
     List<SiteRow> rows() {
         Report own = report(server, topology.database(), topology);
-        answers.put(topology.self(), CompletableFuture.completedFuture(new Answer(own, null, null, null)));
+        answers.put(topology.self(), CompletableFuture.completedFuture(new Answer(own, null, null)));
         own.peers().forEach(peer -> peers.put(peer.name(), peer));
         topology.names().forEach(this::ask);
         // Only the leader knows all servers and their lag.
@@ -88,8 +87,8 @@ final class Survey {
         String role = topology.leader().filter(name::equals).isPresent() ? "active" : peer.role() == null || peer.role().isEmpty() ? null
                 // A server announces its role when it connects, and may have been active then.
                 : peer.role().replace("active", PeerStatus.BACKUP);
-        return ofGroupMember(name).orElseGet(() -> answer.outdated() != null || hasRole(name, PeerStatus.PLAIN)
-                ? row(name, role, SiteRow.UNKNOWN, null, null, name.equals(answer.outdated()) ? VERSION_WITHOUT_REPORTS : null)
+        return ofGroupMember(name).orElseGet(() -> hasRole(name, PeerStatus.PLAIN)
+                ? row(name, role, SiteRow.UNKNOWN, null, null, null)
                 : new SiteRow(null, topology.database(), name, topology.addresses().get(name), false, hasRole(name, PeerStatus.WITNESS) ? role : null,
                         SiteRow.UNREACHABLE, null, null, null, null));
     }

@@ -1,5 +1,6 @@
 package dev.understudy.server.manage;
 
+import dev.understudy.data.json.JsonRecords;
 import dev.understudy.serve.role.DatabaseStatus;
 import dev.understudy.serve.role.Epoch;
 import dev.understudy.serve.role.RoleStatus;
@@ -88,7 +89,7 @@ record Topology(DatabaseStatus status, String self, Map<String, String> addresse
         if (channel == null) {
             return CompletableFuture.failedFuture(new IOException("not connected"));
         }
-        return channel.ask(request.encode()).thenApplyAsync(text -> Answer.decode(text, hop), Management.THREADS)
+        return channel.ask(request.encode()).thenApplyAsync(text -> JsonRecords.read(text, Answer.class), Management.THREADS)
                 .orTimeout(ANSWER_LIMIT_MS, TimeUnit.MILLISECONDS);
     }
 }

@@ -183,7 +183,7 @@ class LateMessagesTest {
         byte[] bare = snapshot(START + 1).build().toByteArray();
         try (Caller caller = new Caller(new Address(ADDRESS), directory, null)) {
             String reason = assertThrows(RefusedCallException.class, () -> caller.call(Call.SNAPSHOT, bare)).getMessage();
-            assertTrue(reason.contains("0.1.0"), reason);
+            assertTrue(reason.contains("does not state its sender's run"), reason);
         }
         assertMembersOf(START);
     }

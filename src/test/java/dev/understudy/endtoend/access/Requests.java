@@ -56,8 +56,8 @@ final class Requests {
         add("understudy.taken understudy.contents_end", "'S',1,1");
         add("understudy.rows", "'S',1,{}");
         for (String head : List.of("'S',[1,'a'],", "'S',[9,'b'],")) {
-            add("understudy.follow", head + "1,true,[" + position + "],null", head + "1,false,[" + START + "]," + position);
-            add("understudy.common", head + "1,false," + position);
+            add("understudy.follow", head + "1,true,[" + position + "],null,false", head + "1,false,[" + START + "]," + position + ",false");
+            add("understudy.common", head + "1,false," + position + ",[]");
             add("understudy.start", head + "false," + position, head + "true," + START);
             add("understudy.copy", head + "true");
             add("understudy.held", head + position);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 class StateIndexTest {
     private static final ServerId A = new ServerId("a");
     private static final ServerId B = new ServerId("b");
-    private static final ServerId C = new ServerId("c");
     private static final long START_MS = 1_800_000_000_000L;
     private static final long START = START_MS * 1_000;
     private static final ClientService BACKUP = new ClientService.Backup("following");
@@ -51,8 +50,8 @@ class StateIndexTest {
     }
 
     private static void exchange(StateIndex follower, StateIndex source) {
-        source.hear(B, follower.value().orElse(0), follower.shownRecord());
-        follower.adopt(A, source.offsetFor(follower.shownRecord()), follower.shownRecord());
+        source.hear(follower.value().orElse(0), follower.shownRecord());
+        follower.adopt(source.offsetFor(follower.shownRecord()), follower.shownRecord());
     }
 
     private static void assertIndex(long expected, StateIndex... indexes) {
@@ -123,7 +122,7 @@ class StateIndexTest {
         StateIndex a = open(A, active(1, A), 7);
         assertIndex(START, a);
         IndexExchange.answer(a, null, ("{\"shown\":[" + 2 * START + ",7]}").getBytes(StandardCharsets.UTF_8));
-        a.hear(B, Long.MAX_VALUE, 7);
+        a.hear(Long.MAX_VALUE, 7);
         assertIndex(START, a);
     }
 
@@ -141,15 +140,12 @@ class StateIndexTest {
     }
 
     @Test
-    void anUpgradedServerShowsNoneUntilItsPartnersKeepOneToo() {
+    void aPairThatHasStoredNoIndexGetsOneFromItsActiveServer() {
         open(A, BACKUP, 7);
-        facts.save(paired(List.of(A, B, C), A));
-        StateIndex a = open(A, active(1, A), 7);
+        facts.save(paired(List.of(A, B), A, B));
+        StateIndex a = open(A, BACKUP, 7);
         assertEquals(OptionalLong.empty(), a.value());
-        facts.save(paired(List.of(A, B, C), A, B, C));
-        a.hear(B, 0, 7);
-        assertEquals(OptionalLong.empty(), a.value());
-        a.hear(C, 0, 7);
+        a.serve(active(1, A), 7);
         assertIndex(START, a);
     }
 }

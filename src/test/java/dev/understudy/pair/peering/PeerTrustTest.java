@@ -38,7 +38,7 @@ class PeerTrustTest {
             Site.await("a goes on without b", () -> !a.hasInSync("b"));
             Stranger mallory = stranger(a, elsewhere, "b")[0];
             mallory.send("{'id':null,'method':'understudy.superseded','params':['D',[9,'b']]}");
-            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "],null]}");
+            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "],null,false]}");
             Site.await("it is answered as a replica", () -> mallory.heard.stream().anyMatch(text -> text.contains("understudy.common")));
             assertTrue(a.isActive());
             mallory.connection.close(CloseReason.local("enough"));
@@ -132,12 +132,12 @@ class PeerTrustTest {
             b.dial(a);
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             Stranger mallory = stranger(a, elsewhere, "mallory")[0];
-            for (String message : List.of("superseded','params':['D',[9,'mallory']]}", "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "],null]}",
+            for (String message : List.of("superseded','params':['D',[9,'mallory']]}", "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "],null,false]}",
                     "committed','params':['D',[9,'mallory'],0,true,[9,[9,'mallory'],['mallory'],null]]}",
                     "hand_over','params':['D',[1,'a'],[9,[2,'a'],['a'],null]," + ZERO + "]}")) {
                 mallory.send("{'id':null,'method':'understudy." + message);
             }
-            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "],null]}");
+            mallory.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],7,true,[" + ZERO + "],null,false]}");
             Site.await("but it may follow", () -> mallory.heard.stream().anyMatch(text -> text.contains("understudy.common")));
             a.copy.write("{\"T\":{}}");
             PeersTest.awaitEqual(a, b);
@@ -152,7 +152,7 @@ class PeerTrustTest {
             b.dial(a);
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             Stranger replica = stranger(a, elsewhere, "r")[0];
-            replica.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],1,true,[],null]}");
+            replica.send("{'id':null,'method':'understudy.follow','params':['D',[1,'a'],1,true,[],null,false]}");
             Site.await("it is disconnected", () -> replica.heard.contains("closed"));
             a.copy.write("{\"T\":{}}");
             PeersTest.awaitEqual(a, b);
@@ -163,7 +163,7 @@ class PeerTrustTest {
     @Test
     void aServerWithAnOldProtocolOrWithoutAKeyIsRefused() throws Exception {
         try (Site a = Site.active(directory, "a"); Site elsewhere = Site.backup(directory, "x")) {
-            Map.of(hello("b", ZERO).replace("'protocol':3", "'protocol':2"), "before version 1.0.0", hello("b", ZERO).replace("'key':'k',", ""), "no key")
+            Map.of(hello("b", ZERO).replace("'protocol':3", "'protocol':2"), "older protocol", hello("b", ZERO).replace("'key':'k',", ""), "no key")
                     .forEach((hello, error) -> {
                         Stranger[] made = new Stranger[1];
                         elsewhere.raw(a, connection -> made[0] = new Stranger(connection, hello));

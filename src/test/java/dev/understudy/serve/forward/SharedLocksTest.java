@@ -74,6 +74,14 @@ class SharedLocksTest implements SharedLocks.Decider {
     }
 
     @Test
+    void aRequestThatNoReportCoversYetIsNoHolder() {
+        locks.look();
+        report("['b','start',1]");
+        assertEquals(SharedLocks.Verdict.LOST, locks.judge(this, "start", 7, "L"));
+        assertEquals(SharedLocks.Verdict.UNREPORTED, locks.judge(this, "start", 8, "L"));
+    }
+
+    @Test
     void aDatabaseThatIsOnlyCopiedDecidesLocksOnlyIfNoOtherDoes() {
         SharedLocksTest copy = new SharedLocksTest();
         copy.leads = false;

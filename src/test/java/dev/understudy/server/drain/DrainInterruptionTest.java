@@ -16,7 +16,6 @@ import dev.understudy.serve.transact.Siblings;
 import dev.understudy.server.session.Sessions;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -90,11 +89,6 @@ class DrainInterruptionTest implements Siblings, DrainClock {
         drain.run(true);
         assertFalse(leads);
         drain.cancel();
-    }
-
-    @Test
-    void aLoadOfVersion1HasNoProfile() {
-        assertEquals(new Load(3, 0, true, true, null), Load.decode("[3,0,true,true]".getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

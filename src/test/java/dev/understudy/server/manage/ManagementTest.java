@@ -11,7 +11,6 @@ import dev.understudy.pair.peering.PairAdministration;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.configuration.FailoverSettings;
-import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.health.Finding;
 import dev.understudy.serve.health.HealthJudgement;
 import dev.understudy.serve.health.Resilience;
@@ -66,7 +65,6 @@ class ManagementTest {
         /** Holds a drain of the active server. */
         private final CompletableFuture<Void> handOver = new CompletableFuture<>();
         private volatile boolean isDown;
-        private volatile boolean isOld;
 
         Server(String name) {
             id = new ServerId(name);
@@ -97,9 +95,9 @@ class ManagementTest {
                 nowMs.addAndGet(Tickets.LEASE_MS);
                 return CompletableFuture.failedFuture(new IOException("down"));
             } else if (reader.name().equals(LOAD)) {
-                return CompletableFuture.completedFuture("[0,0,true,true]".getBytes(StandardCharsets.UTF_8));
+                return CompletableFuture.completedFuture("[0,0,true,true,\"\"]".getBytes(StandardCharsets.UTF_8));
             }
-            return isOld ? CompletableFuture.completedFuture(ForwardMessage.verdict(false)) : management.answer(reader);
+            return management.answer(reader);
         }
 
         @Override
@@ -158,16 +156,6 @@ class ManagementTest {
         c.isDown = true;
         assertEquals("c null unreachable null null null", table().getLast());
         assertTrue(refusal(() -> b.management.drain("c", false, () -> false)).startsWith("cannot reach c, so nothing was changed"));
-    }
-
-    @Test
-    void theErrorForAnEarlierVersionSaysWhatToRunWhere() {
-        c.isOld = true;
-        assertEquals("c backup unknown 3 null 1.0.0", table().getLast());
-        assertEquals("c runs an earlier version, which takes no commands from other servers; on c, run: understudy drain --force",
-                refusal(() -> b.management.drain("c", true, () -> false)));
-        a.isOld = true;
-        assertTrue(refusal(() -> b.management.switchOver(null, "b", () -> false)).endsWith("; on a, run: understudy switchover D b"));
     }
 
     @Test

@@ -75,6 +75,15 @@ class MembershipTest extends Scenario {
     }
 
     @Test
+    void aLeaderThatHasCompactedTwiceSinceOneJoinServesTheNext() throws IOException {
+        begin(2);
+        write(a);
+        a.server().compact(X);
+        a.server().compact(X);
+        cluster.grow(3);
+    }
+
+    @Test
     void aMemberVotesForOneThatJoinedWhileItWasDown() throws IOException {
         begin(3);
         c.kill(1);

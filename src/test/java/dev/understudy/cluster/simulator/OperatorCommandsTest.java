@@ -8,10 +8,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.understudy.base.memory.Reservation;
 import dev.understudy.serve.configuration.AdministrationException;
 import dev.understudy.serve.timeline.Request;
+import dev.understudy.server.control.AuditCommands;
+import dev.understudy.server.control.CommandTable;
+import dev.understudy.server.control.ControlServer;
 import dev.understudy.store.archive.ArchiveException;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -107,6 +114,35 @@ class OperatorCommandsTest extends Scenario {
         cluster.network.heal();
         cluster.settle();
         assertEquals(List.of("new work"), names(c));
+    }
+
+    @Test
+    void aRestoreEndsWithItsControlConnection() throws IOException {
+        CommandTable commands = new CommandTable();
+        AuditCommands.register(commands, a.server()::audits);
+        CompletableFuture<Void> received = new CompletableFuture<>();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        commands.wrap("understudy/restore", handler -> (options, arguments) -> {
+            received.complete(null);
+            closed.join();
+            try {
+                return handler.run(options, arguments);
+            } finally {
+                ended.complete(null);
+            }
+        });
+        Path socket = cluster.directory.resolve("control");
+        try (ControlServer _ = ControlServer.listen(socket, commands)) {
+            try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+                client.write(StandardCharsets.UTF_8.encode(
+                        Json.of("{'id':0,'method':'understudy/restore','params':['--to=" + good + "','--yes']}").toString()));
+                await("the command has arrived", received::isDone);
+            }
+            closed.complete(null);
+            await("the command has ended", ended::isDone);
+        }
+        assertEquals(List.of("mistake"), names(a));
     }
 
     @Test

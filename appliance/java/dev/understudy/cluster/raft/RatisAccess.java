@@ -16,7 +16,7 @@ import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Every private field and method of Ratis that this package uses. Each entry gives the lock that it needs, and how a figure of {@code make bench-cluster}
+ * Every private field and method of Ratis that this package uses. Each entry gives the lock that it needs, and how a figure of the cluster benchmark
  * changes without it. The figures of CPU time are means of two rounds, which differ by up to a quarter.
  *
  * <p>"The division's lock" is the monitor of the {@link RaftServer.Division}. Only {@link RatisInternals} uses them.

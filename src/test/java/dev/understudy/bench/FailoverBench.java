@@ -42,7 +42,7 @@ public final class FailoverBench {
                 rest.add(argument);
             }
         }
-        System.err.println("seed " + seed + "; the same again: make bench-failover SEED=" + seed);
+        System.err.println("seed " + seed + "; the same again: make bench BENCHMARK=failover SEED=" + seed);
         Path directory = Files.createTempDirectory(Path.of("/tmp"), "understudy-pairs-");
         int status;
         try (Pairs pairs = new Pairs(directory, List.of("--commit-policy=" + policy), mode.equals(VOTE))) {

@@ -29,7 +29,7 @@ public final class PacemakerBench {
                 rest.add(argument);
             }
         }
-        System.err.println("seed " + seed + "; the same again: make bench-pacemaker SEED=" + seed);
+        System.err.println("seed " + seed + "; the same again: make bench BENCHMARK=pacemaker SEED=" + seed);
         System.exit(Bench.run(rest, works(seed), "\nOurs with ocf:understudy:ovsdb, the peer with ocf:ovn:ovndb-servers; seed " + seed + ".\n"));
     }
 

@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,14 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code make release-check} covers every suite that CI does not, and reports each result. The script runs beside a Makefile of fake suites. */
+/** {@code make release-check} runs every test that the gate does not, and reports each result. The script runs beside fake suites. */
 class ReleaseCheckTest {
     private static final String SCRIPT = "src/test/bin/release-check";
-    private static final Set<String> IN_CI = Set.of("test", "lint", "test-long", "test-all");
-    private static final Pattern NOT_A_SUITE =
-            Pattern.compile("help|run|build|packages|release|class-lists|man|clean|tools|lab|release-check|demo-.*|bench(-.*)?|target/.*");
-    private static final Pattern RULE = Pattern.compile("(?m)^([a-z][^:=\\n]*):(?!=)");
+    private static final String SUITES = "src/test/bin/release-suite";
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]+)\"\\)");
+    private static final Pattern CLASS_NAME = Pattern.compile("\\b[A-Z]\\w+(Test|IT)\\b");
+    private static final Pattern PACEMAKER3_METHODS = Pattern.compile("PACEMAKER3_METHODS=\\(([^)]+)\\)");
 
     @TempDir
     Path checkout;
@@ -38,16 +39,20 @@ class ReleaseCheckTest {
     void createCheckout() throws IOException {
         Files.createDirectories(checkout.resolve(SCRIPT).getParent());
         Files.copy(Repository.ROOT.resolve(SCRIPT), checkout.resolve(SCRIPT), StandardCopyOption.COPY_ATTRIBUTES);
-        Files.writeString(checkout.resolve("Makefile"), """
-                release-check: ; @exec src/test/bin/release-check
-                test-upgrade nemesis: ; @echo "minutes=$(MINUTES) seed=$(SEED)"
-                drill: ; @echo lost a write >&2; false
-                soak: ; @trap ': > stopped; exit 1' TERM; : > started; while sleep 0.1; do :; done
+        Files.writeString(checkout.resolve(SUITES), """
+                #!/bin/sh
+                case $1 in
+                    --list) printf '%s\\n' failing passing endless ;;
+                    failing) echo lost a write >&2; false ;;
+                    passing) echo "suites=$SUITES" ;;
+                    endless) trap ': > stopped; exit 1' TERM; : > started; while sleep 0.1; do :; done ;;
+                esac
                 """);
+        Files.setPosixFilePermissions(checkout.resolve(SUITES), PosixFilePermissions.fromString("rwx------"));
     }
 
-    private Program make(String... variables) {
-        return Program.of("make", "--no-print-directory", "release-check", "LOGS=logs").with(variables).environment("MAKEFLAGS", "").in(checkout);
+    private Program check(String suites) {
+        return Program.of("env", "--default-signal=INT", "LOGS=logs", "SUITES=" + suites, SCRIPT).in(checkout);
     }
 
     private String log(String suite) throws IOException {
@@ -58,46 +63,45 @@ class ReleaseCheckTest {
         assertLinesMatch(Stream.of(rows), outcome.out().lines().dropWhile(line -> !line.startsWith("suite ")).skip(1), outcome::toString);
     }
 
+    /** The gate selects {@code long} and the release check {@code release}. A test with a mistyped tag would run with the short tests. */
     @Test
-    void everySuiteOfTheMakefileRunsInCiOrInTheReleaseCheck() {
-        List<String> suites = RULE.matcher(Repository.text(Path.of("Makefile"))).results().flatMap(rule -> Stream.of(rule.group(1).split(" +")))
-                .filter(target -> !IN_CI.contains(target) && !NOT_A_SUITE.matcher(target).matches()).distinct().sorted().toList();
-        assertEquals(suites, Program.of(Repository.ROOT.resolve(SCRIPT).toString(), "--list").output().lines().sorted().toList(),
-                "a new target belongs in " + SCRIPT + ", IN_CI or NOT_A_SUITE");
+    void thereAreOnlyTwoTags() {
+        for (Path file : Repository.files("Test.java")) {
+            TAG.matcher(Repository.text(file)).results()
+                    .forEach(tag -> assertTrue(Set.of("long", "release").contains(tag.group(1)), file + ": " + tag.group()));
+        }
     }
 
-    /** A tag keeps a test out of {@code make test}, so another suite must select it: by the tag, or else by its name. */
+    /** Maven ignores a name that matches nothing, as long as another one matches. */
     @Test
-    void everyTaggedTestBelongsToASuite() {
-        String suites = Repository.text(Path.of("Makefile")) + Repository.text(Path.of("src/test/bin/soak"));
-        for (Path file : Repository.files("Test.java")) {
-            String name = file.getFileName().toString().replace(".java", "");
-            TAG.matcher(Repository.text(file)).results().map(match -> match.group(1)).forEach(tag -> {
-                String selection = tag.equals("release") ? "-Dtest=.*\\b" + name + "\\b" : "-Dgroups=" + Pattern.quote(tag) + " ";
-                assertTrue(Pattern.compile(selection).matcher(suites).find(), "no suite runs the tests of " + name + " that are tagged " + tag);
-            });
-        }
+    void theSuitesNameOnlyTestsThatExist() {
+        String suites = Repository.text(Path.of(SUITES));
+        List<String> files = Repository.files(".java").stream().map(file -> file.getFileName().toString()).toList();
+        assertEquals(List.of(), CLASS_NAME.matcher(suites).results().map(MatchResult::group).filter(name -> !files.contains(name + ".java")).toList());
+
+        String pacemakerTest = Repository.text(Path.of("src/test/java/dev/understudy/endtoend/PacemakerTest.java"));
+        String methods = PACEMAKER3_METHODS.matcher(suites).results().findFirst().orElseThrow().group(1);
+        assertEquals(List.of(), Stream.of(methods.split("\\s+")).filter(name -> !pacemakerTest.contains("void " + name + "(")).toList());
     }
 
     @Test
     void continuesAfterAFailure() throws IOException {
-        Program.Outcome outcome = make("SUITES=drill,nemesis").run();
-        assertEquals(2, outcome.status(), outcome::toString);
-        checkTable(outcome, "drill +FAILED +[0-9:]+ +logs/drill.log", "nemesis +passed +[0-9:]+ +logs/nemesis.log");
-        assertTrue(log("drill").contains("lost a write"));
+        Program.Outcome outcome = check("failing,passing").run();
+        assertEquals(1, outcome.status(), outcome::toString);
+        checkTable(outcome, "failing +FAILED +[0-9:]+ +logs/failing.log", "passing +passed +[0-9:]+ +logs/passing.log");
+        assertTrue(log("failing").contains("lost a write"));
     }
 
     @Test
-    void onlyRandomRunsGetTheLengthAndTheSeed() throws IOException {
-        make("SUITES=nemesis test-upgrade", "MINUTES=3", "SEED=7").output();
-        assertTrue(log("nemesis").endsWith("minutes=3 seed=7\n"));
-        assertTrue(log("test-upgrade").endsWith("minutes= seed=\n"));
+    void aLogStartsWithTheCommandThatRepeatsItsSuite() throws IOException {
+        check("passing").output();
+        assertLinesMatch(Stream.of("[0-9:]+ make release-check SUITES=passing", "suites="), log("passing").lines());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SUITES=nemesis,typo", "SUITES=drill,drill", "MINUTES=0", "SEED=x"})
-    void rejectsABadVariableBeforeRunningAnything(String variable) {
-        Program.Outcome outcome = make("SUITES=nemesis", variable).run();
+    @ValueSource(strings = {"passing,typo", "failing,failing"})
+    void rejectsABadSelectionBeforeRunningAnything(String suites) {
+        Program.Outcome outcome = check(suites).run();
         assertEquals(2, outcome.status(), outcome::toString);
         assertFalse(Files.exists(checkout.resolve("logs")));
     }
@@ -105,12 +109,12 @@ class ReleaseCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"INT", "TERM"})
     void aSignalStopsTheSuiteAndPrintsTheTable(String signal) {
-        try (Program.Running check = Program.of("env", "--default-signal=INT", "SUITES=nemesis,soak,drill", SCRIPT).in(checkout).start()) {
+        try (Program.Running check = check("passing,endless,failing").start()) {
             Waiting.until("the second suite starts", () -> Files.exists(checkout.resolve("started")));
             Program.of("kill", "-" + signal, Long.toString(check.process().pid())).output();
             Program.Outcome outcome = check.await(Duration.ofMinutes(1));
             assertEquals(1, outcome.status(), outcome::toString);
-            checkTable(outcome, "nemesis +passed .*", "soak +INTERRUPTED .*", "drill +not run .*");
+            checkTable(outcome, "passing +passed .*", "endless +INTERRUPTED .*", "failing +not run .*");
             assertTrue(Files.exists(checkout.resolve("stopped")));
         }
     }

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** The parsers that {@code make fuzz} tests. */
+/** The parsers that {@code make explore HARNESS=fuzzer} tests. */
 enum Parser {
     JSON_RPC(2, _ -> new JsonRpcTarget()),
     REQUESTS(6, _ -> new RequestsTarget()),

@@ -94,7 +94,7 @@ public final class ClusterSimulation {
     }
 
     private static void report(long seed, String violation) {
-        System.out.printf("VIOLATION %s; trace: %s/%d; replay: make simulate-cluster SEED=%d SECONDS=0%n", violation, FAILURES, seed, seed);
+        System.out.printf("VIOLATION %s; trace: %s/%d; replay: src/test/bin/simulate-cluster %d 0%n", violation, FAILURES, seed, seed);
         System.exit(1);
     }
 }

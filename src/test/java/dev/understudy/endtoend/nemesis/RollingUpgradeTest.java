@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Upgrades from the last release under writes, as the changelog says. It uses the nemesis's hosts and history, but a fixed script and only generous limits.
- * {@code make test-upgrade} adds faults. Needs root.
+ * The release check adds faults. Needs root.
  */
 @Tag("long")
 class RollingUpgradeTest {

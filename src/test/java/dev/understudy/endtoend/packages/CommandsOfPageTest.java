@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of a page are found as docs/testing.md says that they stand there, and their output is compared so. */
+/** The commands of a page are found as docs/harnesses.md says that they stand there, and their output is compared so. */
 class CommandsOfPageTest {
     @TempDir
     Path directory;

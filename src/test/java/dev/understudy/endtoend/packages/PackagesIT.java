@@ -18,7 +18,7 @@ class PackagesIT {
     @BeforeAll
     static void collectThePackages() throws Exception {
         BuiltPackages.copyTo(packages);
-        // "make test-packages" builds these for the release-*.sh scripts.
+        // The release check builds these for the release-*.sh scripts.
         Shell.run("cp", "-r", "target/release", "appliance/package/checksums", packages.toString());
         Files.copy(Path.of("target/release-552e7d89/understudy.deb"), Files.createDirectory(packages.resolve("earlier")).resolve("understudy.deb"));
     }

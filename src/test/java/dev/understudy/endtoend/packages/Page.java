@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the commands in a page of the manual, as docs/testing.md says how they stand there. */
+/** Finds the commands in a page of the manual, as docs/harnesses.md says how they stand there. */
 final class Page {
     private static final Pattern AFTER = Pattern.compile("<!-- after (\\S+?)(?:#(\\S+))? -->");
     private static final Pattern COMMANDS = Pattern.compile("(?:```|<!-- )sh((?: \\w+)*)");

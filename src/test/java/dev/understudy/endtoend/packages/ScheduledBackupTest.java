@@ -62,7 +62,7 @@ class ScheduledBackupTest {
                 """ + REBUILD);
     }
 
-    /** The server is S3Proxy, which {@code make test-s3} downloads. */
+    /** The server is S3Proxy, which the release check downloads. */
     @Test
     @Tag("release")
     void aServerIsRebuiltFromS3() throws IOException {

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Our programs accept and refuse the same peers as Open vSwitch's. The exceptions here are those of docs/compatibility.md.
- * Under {@code make test-newest} it compares with both versions, and adds their clients, the Python IDL and libovsdb.
+ * In the release check it compares with both versions, and adds their clients, the Python IDL and libovsdb.
  */
 @Tag("long")
 class TlsMatrixTest {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Shows that the simulator bites: each safety check of the protocol is switched off in turn, in a copy of its source, and some story must end
  * badly then. A mutant that cannot be made any more, because the source has changed, fails too.
  */
-@Tag("long")
+@Tag("release")
 class MutantsTest {
     private static final Path SOURCES = Path.of(System.getProperty("basedir", System.getProperty("user.dir")))
             .resolve("appliance/java/dev/understudy/pair/protocol");

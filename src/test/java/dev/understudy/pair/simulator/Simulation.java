@@ -20,7 +20,7 @@ public final class Simulation {
                 story.play();
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed + " (" + story.cast() + "): " + e.getMessage()
-                        + "; to see it: make simulate SEED=" + seed, e);
+                        + "; to see it: src/test/bin/simulate-pair " + seed, e);
             }
             acknowledged += story.acknowledgedWrites();
             lost += story.lostWrites();

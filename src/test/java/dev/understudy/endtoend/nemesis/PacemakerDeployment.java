@@ -114,7 +114,7 @@ final class PacemakerDeployment implements Deployment {
         };
     }
 
-    /** The members of a group restart together. The agent is upgraded with the server, so the nodes are rebooted. The fault overlaps their return. */
+    /** The members of a group restart together. The agent is upgraded with the server, so the nodes are rebooted. The fault follows their return. */
     private Operation upgrade() throws IOException {
         for (Node node : oldNodes) {
             lab.run("shutdown", node.toString());
@@ -124,6 +124,8 @@ final class PacemakerDeployment implements Deployment {
             lab.run("boot", node.toString());
         }
         oldNodes.clear();
+        // The step's deadline is for a failover, and does not allow for the boot of a whole cluster.
+        awaitLeader(Recovery.START_LIMIT);
         return _ -> "upgraded all nodes";
     }
 

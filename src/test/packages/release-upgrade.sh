@@ -2,7 +2,7 @@
 # The release's .deb upgrades the previous release while it serves OVN. The upgraded servers then fail over.
 # shellcheck source=lib/failover.sh
 . /packages/lib/failover.sh
-UNDERSTUDY_TRAIN=no dpkg -i /packages/earlier/understudy.deb
+dpkg -i /packages/earlier/understudy.deb
 serve_ovn
 
 version=$(dpkg-deb --field /packages/release/understudy_*.deb Version)

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +24,7 @@ class ManualIT {
     @MethodSource("pages")
     void doesWhatItSays(Path page) throws Exception {
         BuiltPackages.copyTo(packages);
-        try (Readers readers = new Readers(packages, Map.of())) {
+        try (Readers readers = new Readers(packages, BuiltPackages.SHARED_ARCHIVES)) {
             readers.follow(Page.commands(page));
         }
     }

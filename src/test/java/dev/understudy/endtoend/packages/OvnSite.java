@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The site of docs/ovn-site.md, installed from the package, with OVN's daemons. Commands on {@code control} use the shell variables that the page sets.
@@ -58,14 +57,13 @@ final class OvnSite implements AutoCloseable {
     OvnSite(Path packages) throws IOException {
         this.packages = packages;
         BuiltPackages.copyTo(packages);
-        hosts = new Readers(packages, Map.of());
+        hosts = new Readers(packages, BuiltPackages.SHARED_ARCHIVES);
     }
 
     /** Makes a database host as Debian's installer would. */
     void prepare(String host) throws IOException {
         used.add(host);
-        // apt would spend seconds reading its lists.
-        run(host, "rm -rf /var/lib/apt/lists/* /usr/share/ovn/*.ovsschema");
+        run(host, "rm -f /usr/share/ovn/*.ovsschema");
         if (hasPacemaker) {
             run(host, COROSYNC);
         } else {

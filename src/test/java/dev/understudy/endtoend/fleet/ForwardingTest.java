@@ -81,6 +81,13 @@ class ForwardingTest {
         return results.get(results.size() - 1).at("/rows/0/nb_cfg").asLong();
     }
 
+    /** A grant that arrives quickly is in the reply, and no notification follows. */
+    private static void acquire(JsonRpcClient client, JsonNode lock) {
+        if (!client.call("lock", lock).expectResult().path("locked").asBoolean()) {
+            assertEquals("locked", client.notification(LIMIT).path("method").asText());
+        }
+    }
+
     private void switchOver() {
         Waiting.until("a switchover", () -> pair.control(active, "understudy/switchover").contains("handed over"));
         active = 1 - active;
@@ -132,8 +139,7 @@ class ForwardingTest {
         JsonNode lock = Json.of("['L']");
         JsonNode fenced = transaction("{'op':'assert','lock':'L'}," + INCREMENT);
         try (JsonRpcClient holder = connectToBackup(); JsonRpcClient other = pair.server(active).connect()) {
-            holder.call("lock", lock).expectResult();
-            assertEquals("locked", holder.notification(LIMIT).path("method").asText());
+            acquire(holder, lock);
             assertFalse(other.call("lock", lock).expectResult().path("locked").asBoolean());
             counter(holder.transact(fenced));
             switchOver();
@@ -152,8 +158,7 @@ class ForwardingTest {
             for (int turn = 0; turn < 20; turn++) {
                 JsonNode write = client.request("transact", transaction(INCREMENT));
                 assertEquals(counter(client.transact(transaction(READ))), counter(client.reply(write).expectResult()));
-                client.call("lock", Json.of("['P']"));
-                client.notification(LIMIT);
+                acquire(client, Json.of("['P']"));
                 JsonNode fenced = client.request("transact", transaction("{'op':'assert','lock':'P'}," + INCREMENT));
                 client.call("unlock", Json.of("['P']")).expectResult();
                 counter(client.reply(fenced).expectResult());

@@ -3,7 +3,7 @@
 
 export MVN ?= mvn
 PORT ?= 6640
-FORKS ?= 3
+FORKS ?= 4
 TAG =
 BENCHMARK = server
 # Maven only starts other programs, so optimizing its own code would waste CPU time.
@@ -83,8 +83,9 @@ ifeq ($(TAG),)
 	$(WITH_SIGNALS) $(MVN) -B verify -DforkCount=$(FORKS)
 else ifeq ($(TAG),long)
 	@src/test/bin/install-packages pacemaker
-	$(MAKE) packages target/release-$(LAST_RELEASE)/target/understudy.jar
-	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups=release -Dgroups=long -Dtest.jvm.options= -DforkCount=$(FORKS)
+	$(MAKE) target/understudy.jar
+	$(MVN) -B -q -Ppackages exec:exec@stage exec:exec@deb
+	$(WITH_SIGNALS) $(MVN) -B test -DexcludedGroups=release -Dgroups=long -DforkCount=$(FORKS)
 else
 	$(error TAG can only be long; make release-check runs the tests that are tagged release)
 endif
@@ -131,9 +132,8 @@ target/release-%/target/understudy.jar:
 	rm target/release-$*.tar
 	cd target/release-$* && { JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 $(MVN) -B -q process-classes || { rm -f target/understudy.jar; exit 1; }; }
 
-# The Debian package of a release. gzip is faster than its default compression.
 target/release-%/understudy.deb: target/release-%/target/understudy.jar
-	cd $(@D) && $(MVN) -B -q -Ppackages -Dpackage.compression=gzip exec:exec@stage exec:exec@deb
+	cd $(@D) && $(MVN) -B -q -Ppackages exec:exec@stage exec:exec@deb
 	cp $(@D)/target/understudy_*.deb $@
 
 .PRECIOUS: target/release-%/target/understudy.jar

@@ -18,7 +18,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <java.release>25</java.release>
     <!-- JVMs that run test classes side by side; at most 6 (Ports). Much of a test is waiting for servers. -->
-    <forkCount>3</forkCount>
+    <forkCount>4</forkCount>
     <!-- docs/testing.md describes the tags. -->
     <excludedGroups>long,release</excludedGroups>
     <!-- For the programs that tests start. Most end within seconds, before compiling would pay.
@@ -27,7 +27,7 @@
     <server.jvm.options>
       -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -Dunderstudy.ioLoops=1
     </server.jvm.options>
-    <!-- For the JVMs of the tests. Only long tests gain from the optimizing compiler. -->
+    <!-- For the JVMs of the tests. The optimizing compiler costs the gate more CPU time than it saves. -->
     <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>
     <!-- The time of every file in the jar and in the packages, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>

@@ -249,6 +249,7 @@ class PairIndexTest {
     }
 
     @Test
+    @Tag("release")
     void aPairWithoutAGroupIsUpgradedOneServerAtATime() throws IOException {
         Member oldA = inRelease(a);
         Member oldB = inRelease(b);

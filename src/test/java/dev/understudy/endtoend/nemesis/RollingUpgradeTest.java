@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Upgrades from the last release under writes, as the changelog says. It uses the nemesis's hosts and history, but a fixed script and only generous limits.
- * The release check adds faults. Needs root.
+ * The suite "upgrades" adds faults. Needs root.
  */
-@Tag("long")
+@Tag("release")
 class RollingUpgradeTest {
     private static final Path RELEASE = Path.of("target/release-552e7d89");
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -132,7 +132,8 @@ class PeerTrustTest {
             b.dial(a);
             Site.await("b in sync", () -> a.isActive() && a.hasInSync("b"));
             Stranger mallory = stranger(a, elsewhere, "mallory")[0];
-            for (String message : List.of("superseded','params':['D',[9,'mallory']]}", "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "],null,false]}",
+            for (String message : List.of("superseded','params':['D',[9,'mallory']]}",
+                    "follow','params':['D',[9,'mallory'],1,false,[" + ZERO + "],null,false]}",
                     "committed','params':['D',[9,'mallory'],0,true,[9,[9,'mallory'],['mallory'],null]]}",
                     "hand_over','params':['D',[1,'a'],[9,[2,'a'],['a'],null]," + ZERO + "]}")) {
                 mallory.send("{'id':null,'method':'understudy." + message);

@@ -104,7 +104,7 @@ kill -STOP "$process"
 until [ "$(systemctl show -P NRestarts understudy@theatre)" = 1 ] && systemctl is-active understudy@theatre; do sleep 0.2; done
 ovsdb-client dump tcp:127.0.0.1:641 Theatre Actor name | grep 'Before the upgrade'
 
-# Removed, it is stopped and keeps everything; installed again, it is as it was; purged, nothing is left.
+# Removed, it is stopped and keeps everything; installed again, it is as it was; purged, only the data is left.
 dpkg -r understudy
 if systemctl is-active understudy@theatre; then exit 1; fi
 [ -e /var/lib/understudy/theatre.db ]
@@ -112,6 +112,7 @@ if systemctl is-active understudy@theatre; then exit 1; fi
 dpkg -i "$package"
 systemctl start understudy@theatre
 ovsdb-client dump tcp:127.0.0.1:641 Theatre Actor name | grep 'Before the upgrade'
-dpkg -P understudy
+dpkg -P understudy | grep 'kept the databases and their archives in /var/lib/understudy'
+[ -e /var/lib/understudy/theatre.db ]
 [ -z "$(find /etc/systemd -name 'understudy*')" ]
-for left in /var/lib/understudy /var/log/understudy /etc/understudy /run/understudy /usr/lib/understudy /etc/logrotate.d/understudy; do [ ! -e "$left" ]; done
+for left in /var/log/understudy /etc/understudy /run/understudy /usr/lib/understudy /etc/logrotate.d/understudy; do [ ! -e "$left" ]; done

@@ -10,11 +10,15 @@ serve() {
 }
 
 ovsdb-tool create /var/lib/theirs/db.db "$schema"
-serve /var/lib/theirs/db.db
-insert tcp:127.0.0.1:6641 first
+printf '[Service]\nExecStart=/usr/sbin/ovsdb-server %s\n' \
+    '/var/lib/theirs/db.db --remote=punix:/run/theirs/db.sock --remote=ptcp:6641 --unixctl=/run/theirs/db.ctl' > /etc/systemd/system/theirs.service
+systemctl start theirs
+until insert tcp:127.0.0.1:6641 first; do sleep 0.2; done
 understudy migrate theatre --control=/run/theirs/db.ctl
 understudy status -t theatre | grep '^database Theatre: ok'
-ovs-appctl -t /run/theirs/db.ctl exit
+# The old service is stopped, and cannot return on its outdated file.
+if systemctl is-active theirs || systemctl start theirs; then exit 1; fi
+[ -f /etc/systemd/system/theirs.service.migrated ]
 insert tcp:127.0.0.1:6641 second
 [ "$(names unix:/run/theirs/db.sock)" = 'first second ' ]
 systemctl restart understudy@theatre

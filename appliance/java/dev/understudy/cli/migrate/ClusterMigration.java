@@ -64,13 +64,14 @@ final class ClusterMigration {
     /** @param history a recorder's archive; or null */
     static void toInstance(Target target, Path control, Path history) {
         ClusterMigration migration = new ClusterMigration(target, control, true);
+        OldService service = OldService.of(target, new OtherProcess(migration.source));
         migration.history = history;
         migration.run();
         migration.sockets.link();
         TextFiles.append(target.configuration, migration.sockets.otherRemoteOptions());
+        service.retire();
         target.awaitRemotes();
-        System.out.println(target.unit() + " serves " + migration.database
-                + ". Stop and mask the old server's service (systemctl mask --now UNIT), and repeat this on any remaining hosts.");
+        System.out.println(target.unit() + " serves " + migration.database + ". Repeat this on any remaining hosts.");
     }
 
     static void fromInstance(Target target, Path control) {

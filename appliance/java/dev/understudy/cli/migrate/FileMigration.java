@@ -15,6 +15,8 @@ final class FileMigration {
         if (!Files.isReadable(file)) {
             throw new FatalException("--from=" + file + ": no such file, or it is not readable");
         }
+        OldService service = OldService.of(target, file);
+        service.checkStopped();
         target.attempt(() -> {
             if (target.isClustered(file)) {
                 target.tool("cluster-to-standalone", target.database.toString(), file.toString());
@@ -26,6 +28,7 @@ final class FileMigration {
             TextFiles.write(target.configuration,
                     List.of("# Instance " + target.name + ", from " + file + ". One option of ovsdb-server(1) a line, without quotes."));
         }, target::discard);
+        service.retire();
         System.out.println("Copied " + file + " to " + target.database + " as a standalone database. The old server's options were not copied. "
                 + "Add its remotes (such as --remote=ptcp:PORT) and any TLS options to " + target.configuration
                 + ", then run: systemctl enable --now " + target.unit());

@@ -38,6 +38,7 @@ final class LiveMigration {
             target.checkUnused();
         }
         String database = soleDatabase();
+        OldService service = OldService.of(target, new OtherProcess(old));
         List<String> remotes = old.ask("ovsdb-server/list-remotes");
         SocketHandover sockets = SocketHandover.from(target, old, remotes);
         old.ask("ovsdb-server/add-remote", "punix:" + privateSocket);
@@ -60,13 +61,12 @@ final class LiveMigration {
         TextFiles.write(target.configuration, TextFiles.read(target.configuration).stream().filter(line -> !line.startsWith("--sync-from=")).toList());
         target.control.ask("ovsdb-server/set-active-ovsdb-server", "");
         target.systemctl("enable", "--quiet", target.unit());
+        old.attempt("ovsdb-server/remove-remote", "punix:" + privateSocket);
         sockets.link();
-        old.ask("ovsdb-server/remove-remote", "punix:" + privateSocket);
+        service.retire();
         target.awaitRemotes();
         System.out.printf("""
                 %s serves %s, with every acknowledged write.
-                The old server is still running, without clients, and must not start at the next boot. Stop and mask its service: systemctl mask --now UNIT
-                Disabling it is not enough, because another unit, such as ovn-central, may start it.
                 To go back, run 'understudy migrate %s --back-to=NEW_FILE', unmask the old service, and start it on that file.
                 """, target.unit(), database, target.name);
     }

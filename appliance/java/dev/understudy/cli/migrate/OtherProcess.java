@@ -10,10 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The process of the other server in a migration, as /proc shows it. Resolves relative names as that server did. */
 final class OtherProcess {
+    private static final Pattern SERVICE = Pattern.compile("/system\\.slice/(?:[^/\\n]+\\.slice/)*([^/\\n]+\\.service)$", Pattern.MULTILINE);
+
     private final Path process;
     private final Path workingDirectory;
     private final List<String> arguments;
@@ -38,6 +43,27 @@ final class OtherProcess {
 
     List<String> arguments() {
         return arguments;
+    }
+
+    /** The arguments that are not options, as paths. */
+    Stream<Path> operands() {
+        return arguments.stream().skip(1).filter(word -> !word.startsWith("-")).map(workingDirectory::resolve);
+    }
+
+    /** The system service that runs nothing but the server and its parent, which is a monitor or a start script. */
+    Optional<String> ownUnit() {
+        long pid = Long.parseLong(process.getFileName().toString());
+        Optional<ProcessHandle> parent = ProcessHandle.of(pid).flatMap(ProcessHandle::parent);
+        return unit(pid).filter(unit -> ProcessHandle.allProcesses().filter(other -> other.pid() != pid && !Optional.of(other).equals(parent))
+                .noneMatch(other -> unit(other.pid()).filter(unit::equals).isPresent()));
+    }
+
+    private static Optional<String> unit(long pid) {
+        try {
+            return SERVICE.matcher(Files.readString(Path.of("/proc/" + pid + "/cgroup"))).results().map(match -> match.group(1)).findFirst();
+        } catch (IOException ended) {
+            return Optional.empty();
+        }
     }
 
     /** Whether the server sees a file at an absolute path. */

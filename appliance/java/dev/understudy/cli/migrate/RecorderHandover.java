@@ -79,6 +79,7 @@ final class RecorderHandover {
     void resume() {
         if (isReleased) {
             TextFiles.write(target.configuration, lines);
+            TextFiles.delete(target.facts()); // If the old server was Understudy, the two have been a pair.
             if (!target.programs.succeeds(List.of("systemctl", "start", target.unit()))) {
                 Target.warn("the recorder did not start again; for the cause, run: understudy status -t " + target.name);
             }

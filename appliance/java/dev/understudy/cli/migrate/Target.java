@@ -95,7 +95,11 @@ final class Target {
 
     /** Removes an instance that this migration has created. */
     void discard() {
-        TextFiles.delete(configuration, database, lockFile(), database.resolveSibling(database.getFileName() + ".understudy"));
+        TextFiles.delete(configuration, database, lockFile(), facts());
+    }
+
+    Path facts() {
+        return database.resolveSibling(database.getFileName() + ".understudy");
     }
 
     void tool(String... arguments) {

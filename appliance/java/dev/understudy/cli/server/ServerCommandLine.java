@@ -57,7 +57,7 @@ final class ServerCommandLine {
     private String clusterSecret;
     private String serverCertificates;
     private String adminCertificates;
-    private Durability durability = Durability.PEER;
+    private Durability durability = Durability.ALWAYS;
     private String tlsRole = "";
     private ConnectionSettings clients = ConnectionSettings.DEFAULT;
 

@@ -172,7 +172,7 @@ final class SiteRules {
         for (int i = 0; i < site.options().size(); i++) {
             String option = site.options().get(i);
             String place = "/options/" + i;
-            require(option.matches("-[^\\s'\"#\\p{Cc}]+"), place, "'" + option + "' is not one option without blanks or quotes, such as --durability=always");
+            require(option.matches("-[^\\s'\"#\\p{Cc}]+"), place, "'" + option + "' is not one option without blanks or quotes, such as --no-self-repair");
             require(!option.matches(OWN_OPTIONS), place, option + " is set by the other keys of this file");
             require(site.failover() != Failover.PACEMAKER || !option.matches("-J.*|--remote.*"), place, option + " cannot be set under Pacemaker");
         }

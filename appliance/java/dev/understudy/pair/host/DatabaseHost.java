@@ -181,7 +181,8 @@ public final class DatabaseHost implements AutoCloseable {
     private void serve(History history) {
         facts.setSchema(file.database().schema().text());
         served = new ServedDatabase(file.database().schema(), history, threads.budget());
-        FileJournal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null);
+        FileJournal journal = new FileJournal(file, syncer, uuids, options.tape()::dateMs, served.timings().write(), options.archive() != null,
+                () -> copy().syncedIndex());
         model = new ActiveBackup(file.database(), this, journal, served, options.durability() == Durability.ALWAYS, means);
         served.serve(model);
         index.shown(file.applied().index());

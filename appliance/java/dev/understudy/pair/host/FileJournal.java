@@ -23,14 +23,17 @@ final class FileJournal implements Journal {
     private final LongSupplier dateMs;
     private final Durations writes;
     private final boolean namesClients;
+    private final LongSupplier replicated;
     /** Whether something was appended since the last write. */
     private boolean isWaiting;
 
     /**
      * @param dateMs the time that records tell, in ms since 1970
      * @param writes where it is counted how long writing takes
+     * @param replicated the index up to which replication has synced the file; -1 outside a pair
      */
-    FileJournal(DatabaseFile file, Syncer syncer, UuidSource uuids, LongSupplier dateMs, Durations writes, boolean namesClients) {
+    FileJournal(DatabaseFile file, Syncer syncer, UuidSource uuids, LongSupplier dateMs, Durations writes, boolean namesClients, LongSupplier replicated) {
+        this.replicated = replicated;
         this.file = file;
         this.syncer = syncer;
         this.uuids = uuids;
@@ -74,6 +77,11 @@ final class FileJournal implements Journal {
             file.rewind();
             throw e;
         }
+    }
+
+    @Override
+    public boolean isDurable(long index) {
+        return Math.min(index, file.position().index()) <= replicated.getAsLong();
     }
 
     @Override

@@ -134,7 +134,12 @@ final class ServedCopy implements LocalCopy {
         return begun;
     }
 
-    /** The same for a file whose last records may not be committed: clients are served as by a backup. Before anybody is served. */
+    /** The index up to which the file is on disk; -1 if the database takes no part in replication. */
+    long syncedIndex() {
+        return transactor().gate().isOpen() ? -1 : synced.index();
+    }
+
+    /** The same as {@link #begin} for a file whose last records may not be committed: clients are served as by a backup. Before anybody is served. */
     void beginAsBackup() {
         executes = false;
         beginNow(new ClientService.Backup("starting"));

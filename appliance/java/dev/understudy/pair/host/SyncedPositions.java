@@ -14,6 +14,7 @@ final class SyncedPositions {
     private Position written;
     /** Whether a sync is under way, or about to be. */
     private boolean syncing;
+    private volatile long index = -1;
 
     /**
      * @param durable told on the syncer's thread that everything up to a position is on stable storage
@@ -35,6 +36,11 @@ final class SyncedPositions {
             syncing = true;
         }
         syncer.sync(new Sync());
+    }
+
+    /** The index that the last sync has reached; -1 before the first. */
+    long index() {
+        return index;
     }
 
     private synchronized Position takeWritten() {
@@ -68,6 +74,7 @@ final class SyncedPositions {
             if (failure != null) {
                 failed.accept(failure);
             } else if (reached != null) {
+                index = reached.index();
                 durable.accept(reached);
             }
             if (goesOn(failure != null)) {

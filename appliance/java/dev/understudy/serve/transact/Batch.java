@@ -7,11 +7,13 @@ import dev.understudy.data.engine.Database;
 import dev.understudy.data.engine.OperationSurvey;
 import dev.understudy.data.engine.TransactOutcome;
 import dev.understudy.data.json.JsonWriter;
+import dev.understudy.data.schema.OvsdbException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The transactions of a database that were executed since the journal was written last, and their answers, which wait for that. */
 public final class Batch {
@@ -153,12 +155,16 @@ public final class Batch {
         }
         Durations replies = listener.timings().reply();
         long nowNs = System.nanoTime();
+        List<Consumer<OvsdbException>> afterSync = new ArrayList<>(0);
         for (int i = 0; i < all.size(); i++) {
             Executed one = all.get(i);
             if (one.transaction() != null) {
                 TRANSACTIONS.increment();
-                answerGuarded(one, replies, nowNs);
+                answerGuarded(one, replies, nowNs, afterSync);
             }
+        }
+        if (!afterSync.isEmpty()) {
+            journal.whenDurable(failure -> afterSync.forEach(answer -> Writer.guarded(() -> answer.accept(failure))));
         }
         return changed;
     }
@@ -171,28 +177,33 @@ public final class Batch {
         }
     }
 
-    private void answerGuarded(Executed one, Durations replies, long nowNs) {
+    private void answerGuarded(Executed one, Durations replies, long nowNs, List<Consumer<OvsdbException>> afterSync) {
         try {
-            answer(one, replies, nowNs);
+            answer(one, replies, nowNs, afterSync);
         } catch (RuntimeException | Error bug) {
             Writer.report(bug);
         }
     }
 
-    private void answer(Executed one, Durations replies, long nowNs) {
+    private void answer(Executed one, Durations replies, long nowNs, List<Consumer<OvsdbException>> afterSync) {
         PendingTransaction transaction = one.transaction();
-        boolean durable = one.isChange() && one.outcome() instanceof TransactOutcome.Committed committed && (committed.durable() || alwaysDurable);
-        if (durable) {
+        if (awaitsDisk(one)) {
             byte[] text = Arrays.copyOfRange(answers.array(), one.answerFrom(), one.answerTo());
-            journal.whenDurable(failure -> Writer.guarded(() -> {
+            afterSync.add(failure -> {
                 replies.add(System.nanoTime() - transaction.startNs());
                 byte[] answer = failure == null ? text : PendingTransaction.withError(text, failure);
                 transaction.client().answer(transaction, answer, 0, answer.length);
-            }));
+            });
         } else {
             replies.add(nowNs - transaction.startNs());
             transaction.client().answer(transaction, answers.array(), one.answerFrom(), one.answerTo());
         }
+    }
+
+    /** A write that changed nothing waits too: it may repeat one that is not on disk yet. */
+    private boolean awaitsDisk(Executed one) {
+        return one.outcome() instanceof TransactOutcome.Committed committed && (alwaysDurable || committed.durable())
+                && !journal.isDurable(one.isChange() ? one.entry().index() : Long.MAX_VALUE) && (one.isChange() || alwaysDurable && ordersReads(one));
     }
 
     /** Has replies to later requests of the clients not wait for the answers, which wait for others. */

@@ -57,6 +57,11 @@ public interface Journal {
      */
     void flush();
 
+    /** Whether everything flushed up to an index is known to be on stable storage already. */
+    default boolean isDurable(long index) {
+        return false;
+    }
+
     /** Calls back, on any thread, once everything flushed so far is on stable storage; with an error when that cannot be promised, else null. */
     void whenDurable(Consumer<OvsdbException> callback);
 }

@@ -57,6 +57,9 @@ final class MeasuredServer implements AutoCloseable {
         if (arguments.stream().noneMatch(argument -> argument.startsWith("--config-file"))) {
             builder.command().add("--remote=punix:" + directory.resolve("sock"));
         }
+        if (kind.isOurs() && arguments.stream().noneMatch(argument -> argument.startsWith("--durability"))) {
+            builder.command().add("--durability=peer"); // Open vSwitch syncs only on request, so both are measured that way.
+        }
         arguments.forEach(argument -> builder.command().add(argument.equals("db") ? directory.resolve(argument).toString() : argument));
         builder.directory(directory.toFile());
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));

@@ -14,8 +14,17 @@ final class Requests {
 
     /** One small row with a name of its own in an indexed column. */
     static Template insert() {
+        return insertAnd("");
+    }
+
+    /** The same, answered when it is on disk. */
+    static Template insertDurably() {
+        return insertAnd(",{\"op\":\"commit\",\"durable\":true}");
+    }
+
+    private static Template insertAnd(String operations) {
         return new Template(TRANSACT + "{\"op\":\"insert\",\"table\":\"Port\",\"row\":"
-                + SeedFile.PORT_ROW.replace("NAME", "new-@@@@@@@@@@").replace("NUMBER", "@@@@@@@@@@") + "}]}");
+                + SeedFile.PORT_ROW.replace("NAME", "new-@@@@@@@@@@").replace("NUMBER", "@@@@@@@@@@") + "}" + operations + "]}");
     }
 
     /** Deletes a row that {@link #insert} made. */

@@ -20,7 +20,7 @@ final class Works {
     }
 
     static List<Work> all() {
-        return List.of(sequential(), pipelined(), clients(), bulk(), reference(), select(), first(),
+        return List.of(sequential(), pipelined(), clients(), durable(1, 1), durable(16, 5), bulk(), reference(), select(), first(),
                 new SteadyWork("steady", flows(FLOWS_37_MB)),
                 new FanOutWork("fanout200", 200, 1_000, 180_000),
                 new FanOutWork("fanout1000", 1_000, 200, NONE),
@@ -66,6 +66,12 @@ final class Works {
                 new Measure(Figure.higher(label, "transactions", "/s").goal(70_000), Round::perSecond),
                 new Measure(Figure.lower(label, "p99", "us").goalOfPeer(0.5), round -> round.latencies().micros(0.99)),
                 new Measure(Figure.lower(label, "server CPU each", "us").goal(12), Round::cpuMicrosEach)));
+    }
+
+    private static Work durable(int clients, double goalOfPeer) {
+        String label = "durable small insert, " + clients + " at a time";
+        return new TransactWork("durable" + clients, SeedFile.EMPTY, clients, 1, 50_000, 50_000, Requests.insertDurably(), 0, List.of(
+                new Measure(Figure.higher(label, "transactions", "/s").goalOfPeer(goalOfPeer), Round::perSecond)));
     }
 
     private static Work first() {

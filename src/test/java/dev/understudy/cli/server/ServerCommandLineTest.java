@@ -54,7 +54,7 @@ class ServerCommandLineTest {
         assertNull(settings.daemon().pidfile());
         assertNull(settings.run());
         assertEquals(TlsNames.NONE, settings.tls());
-        assertEquals(Durability.PEER, settings.durability());
+        assertEquals(Durability.ALWAYS, settings.durability());
         assertTrue(settings.columnDiff());
         assertEquals(Path.of("/var/run/openvswitch/ovsdb-server.pid"), read("--pidfile").daemon().pidfile());
     }
@@ -86,7 +86,7 @@ class ServerCommandLineTest {
     @Test
     void optionsSayWhatTheySay() {
         ServerSettings settings = read("a.db", "--remote=punix:x", "--detach", "--no-chdir", "--remote", "db:a,b,c", "--run=true",
-                "--unixctl=none", "--overwrite-pidfile", "--user=u:g", "--durability=always", "--disable-file-column-diff", "b.db");
+                "--unixctl=none", "--overwrite-pidfile", "--user=u:g", "--durability=peer", "--disable-file-column-diff", "b.db");
         assertEquals(Set.of("a.db", "b.db"), settings.configuration().databases().keySet());
         assertEquals(Set.of("punix:x", "db:a,b,c"), settings.configuration().remotes().keySet());
         assertNull(settings.unixctl());
@@ -94,7 +94,7 @@ class ServerCommandLineTest {
         assertFalse(settings.daemon().changeDirectory() || settings.columnDiff());
         assertEquals("true", settings.run());
         assertEquals("u:g", settings.daemon().user());
-        assertEquals(Durability.ALWAYS, settings.durability());
+        assertEquals(Durability.PEER, settings.durability());
         assertEquals(Set.of(), read("--no-dbs").configuration().databases().keySet());
     }
 

@@ -159,6 +159,19 @@ class ExecutionTest {
     }
 
     @Test
+    void aBatchSharesOneSyncAndARepeatedWriteWaitsForItToo() {
+        try (Theatre durable = new Theatre(true)) {
+            durable.insert(1);
+            durable.insert(2);
+            durable.submit("{'op':'update','table':'a','where':[['k','==',1]],'row':{'k':1}}");
+            assertEquals(List.of("commit 1", "commit 2", "batch"), durable.run());
+            assertEquals(1, durable.journal.waiting.size());
+            durable.journal.waiting.getFirst().accept(null);
+            assertEquals(List.of("1 " + INSERTED, "2 " + INSERTED, "3 [{'count':1}]"), durable.run());
+        }
+    }
+
+    @Test
     void aWaitIsSatisfiedByAnother() {
         theatre.submit(await(1, ",'timeout':5000") + ",{'op':'insert','table':'a','row':{'k':2}}");
         assertEquals(List.of(), theatre.run());

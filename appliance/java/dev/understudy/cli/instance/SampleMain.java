@@ -41,8 +41,8 @@ public final class SampleMain {
               ovs-appctl -t %8$s understudy/status
             let the active server hand over to the backup
               ovs-appctl -t %7$s understudy/switchover
-            or kill the active server, and promote the backup
-              kill -9 %3$d
+            or stop the active server, and promote the backup
+              kill %3$d
               ovs-appctl -t %8$s understudy/promote
 
             Stop both with Ctrl-C.

@@ -79,8 +79,6 @@ public final class Connection {
     private volatile String peerCommonName;
     private volatile int peerIssuer;
     private volatile ServerProof serverProof = ServerProof.NONE;
-    /** Null unless this side made the connection. */
-    private volatile PortProbe portProbe;
 
     Connection(IoLoops loops, Channel channel, String name, Reconnect reconnect, Owner owner) {
         this.tape = loops.tape();
@@ -96,17 +94,6 @@ public final class Connection {
         this.probes = new ProbeTimer(this, loop, reconnect, tape.isLive());
         this.outbox = new Outbox(this, loop, inbox, probes, tape.isLive());
         this.receiver = new Receiver(this, loop, inbox, outbox, probes);
-    }
-
-    void setPortProbe(PortProbe probe) {
-        portProbe = probe;
-    }
-
-    /** Runs an action if this side made the connection, and the other host now says that nobody listens where it led. */
-    public void ifPortIsClosed(Runnable action) {
-        if (portProbe != null) {
-            portProbe.start(action);
-        }
     }
 
     /** As the peer names it in log lines: {@code tcp:127.0.0.1:41234}, {@code ssl:[::1]:6640}, {@code unix#3}, or the remote's own text. */

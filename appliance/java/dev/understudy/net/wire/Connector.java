@@ -363,7 +363,6 @@ public final class Connector implements AutoCloseable {
 
     private void connected(Channel channel, boolean hasAlternative) {
         Connection made = new Connection(loops, channel, remote.text(), reconnect, owner);
-        made.setPortProbe(new PortProbe(remote, channel.remoteAddress(), loop.eventLoop(), this::bootstrap));
         if (remote.transport() == Transport.TLS) {
             attempt = channel;
             handshaking = made;

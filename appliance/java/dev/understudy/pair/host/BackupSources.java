@@ -132,8 +132,14 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
      * Takes a database that nobody can write yet.
      *
      * @throws OvsdbException if a recorder's mark cannot be read
+     * @throws AdministrationException if the settings would take the database out of its pair
      */
     public synchronized void add(DatabaseHost host, PairSettings settings) {
+        if (settings.isRowByRow() && host.facts().facts() != null) {
+            throw new AdministrationException(host.served().name() + " has been in a pair, and may have writes that its source lacks, so it cannot start with "
+                    + (settings.recorder() ? "--follow" : "--sync-exclude-tables") + "; start it without that option, or leave the pair and accept the loss by "
+                    + "deleting " + host.storage().path() + FactsFile.ENDING);
+        }
         Pair pair = new Pair(host, settings);
         pair.recorder = settings.recorder() ? new Recorder(host, pair::interruption, network.timer(), marks) : null;
         pairs.put(pair.name(), pair); // Its participation may seek others as soon as it has begun.
@@ -163,12 +169,14 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         pair.host.copy().setModel(settings.model());
         boolean takesPart = paired.set(pair.name(), settings);
         pair.settings = settings;
+        boolean mayLeave = takesPart && isOrderToFollow(before, settings) && !paired.isPartnerAt(settings.source().target());
         if (pair.source != null && !pair.source.isRetired() && isSameSource(before, settings, takesPart)) {
+            pair.source.setMayLeave(mayLeave);
             pair.source.setFollowing(settings.backup());
             if (!settings.followsGroup()) {
                 pair.source.follow(settings.source());
             }
-            if (!takesPart || pair.source.state() instanceof SyncState.Failed) {
+            if (!takesPart || mayLeave || pair.source.state() instanceof SyncState.Failed) {
                 pair.source.retry();
             }
             return;
@@ -185,7 +193,13 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
                 pair.host.serve(new ClientService.Active(Epoch.NONE));
             }
         }
-        start(pair);
+        start(pair, mayLeave);
+    }
+
+    /** Whether a running server is told to follow a source. Its options at a start are no such order, and neither is a change of another setting. */
+    private static boolean isOrderToFollow(PairSettings before, PairSettings settings) {
+        return before != null && settings.backup() && settings.source() != null
+                && (settings.equals(before.withBackup(true)) || before.source() == null || !before.source().target().equals(settings.source().target()));
     }
 
     /** What a database holds is this server's own from now on. */
@@ -202,12 +216,13 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         paired.changed();
     }
 
-    private void start(Pair pair) {
+    private void start(Pair pair, boolean mayLeave) {
         PairSettings settings = pair.settings.followsGroup() ? pair.settings.following(actives.get(pair.name())) : pair.settings;
         boolean isOfUse = settings.backup() || settings.excludedTables().isEmpty();
         if (settings.source() != null && isOfUse) {
             pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, paired,
                     source -> readers.execute(() -> leave(pair, source)), pair.recorder);
+            pair.source.setMayLeave(mayLeave);
             pair.source.follow(settings.source());
         }
     }
@@ -243,7 +258,7 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         boolean isNews = !remote.equals(actives.put(database, remote));
         if (isNews && pair != null && pair.settings.followsGroup()) {
             stop(pair);
-            start(pair);
+            start(pair, false);
         }
     }
 

@@ -34,11 +34,14 @@ interface PairedDatabases {
     boolean mirror(String database);
 
     /**
-     * Has a database take part no more, since its source is a server of another kind. May wait.
+     * Has a database take part no more, since a command has named a source of another kind. May wait.
      *
      * @throws AdministrationException when that is not for one server to decide
      */
     void leave(String database);
+
+    /** Whether an Understudy server is connected at one of these remotes. */
+    boolean isPartnerAt(String remotes);
 
     /** Other servers are to know that a database has another schema, or is followed in another way. */
     void changed();

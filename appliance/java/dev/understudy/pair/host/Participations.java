@@ -80,6 +80,8 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
 
     /** How often it is looked whether other servers have fallen silent. */
     private static final int LOOK_SECONDS = 1;
+    /** How long a shutdown waits for the standbys to read its resignation. Without that, their promotion needs force. */
+    private static final int RESIGNATION_LIMIT_MS = 2_000;
 
     private final Map<String, DatabaseHost> hosts;
     private final ServerOptions options;
@@ -187,9 +189,17 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         return reports;
     }
 
-    /** Tells the group that this server goes, as the first thing before it does. */
-    public void leaveGroup() {
+    /** Tells the group that this server goes, or resigns to its standbys. Call before anything is closed. */
+    public void takeLeave() {
         group.leave();
+        CompletableFuture.allOf(all.values().stream().filter(Participation::isAlone).map(this::resign).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, RESIGNATION_LIMIT_MS, TimeUnit.MILLISECONDS).join();
+    }
+
+    private CompletableFuture<Void> resign(Participation participation) {
+        RoleStatus status = participation.roleStatus();
+        return status == null || !status.epoch().active().equals(self()) ? CompletableFuture.completedFuture(null)
+                : participation.stop().thenCompose(_ -> peers.flush(participation.database(), status.register().inSync()));
     }
 
     /** The members of the group, or null when there is none. */
@@ -565,12 +575,16 @@ public final class Participations implements LocalServer, PairedDatabases, AutoC
         if (options.failover().mode() != FailoverMode.MANUAL || pair(database).followsGroup()) {
             throw new AdministrationException("it does not offer Understudy's pair replication, which --sync-from=group and automatic failover require"
                     + "; follow an active Understudy server, or replicate from its address with --failover=manual");
-        } else if (leads(database)) {
-            throw new AdministrationException("it does not offer Understudy's pair replication, and this server was active last"
-                    + "; to replace this server's data with that server's, run: understudy demote");
+        } else if (Optional.ofNullable(all.get(database)).filter(Participation::leads).isPresent()) {
+            throw new AdministrationException("it does not offer Understudy's pair replication, and this server has become active");
         } else if (host != null) {
             leave(database, host, "its source does not offer Understudy's pair replication");
         }
+    }
+
+    @Override
+    public boolean isPartnerAt(String remotes) {
+        return RemoteList.of(remotes).remotes().stream().anyMatch(pairing::isConnectedTo);
     }
 
     @Override

@@ -47,6 +47,8 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     private volatile boolean following;
     /** Whether the connection has ended for good, because the source was not to be followed and is of no other use. */
     private volatile boolean isRetired;
+    /** Whether a command has named the source, and no Understudy server has answered there since. Only then may the database leave its pair. */
+    private volatile boolean mayLeave;
     /** Whether the contents are not what the source thinks they are; used on the writer. */
     private boolean broken;
     /** Whether nothing is followed any more; used on the writer. */
@@ -58,7 +60,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
      * @param serverId what this server answers to "get_server_id"
      * @param readers where contents are built
      * @param paired who finds out what a source is
-     * @param leave called when the source is of another kind than those with which the database takes part; must not wait
+     * @param leave called when the database is to {@linkplain #setMayLeave leave its pair}; must not wait
      * @param recorder null for a backup
      */
     PlainBackup(DatabaseHost host, String serverId, PairSettings settings, SourceLink.Network network, Executor readers, PairedDatabases paired,
@@ -98,8 +100,13 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
             link.close();
             return SourceLink.NOBODY;
         } else if (!paired.mirror(name())) {
-            made.close(CloseReason.local("switching to row-by-row replication"));
-            leave.accept(this);
+            made.close(CloseReason.local("the source does not offer pair replication"));
+            if (mayLeave) {
+                leave.accept(this);
+            } else {
+                givenUp("it does not offer Understudy's pair replication, and this server has been in a pair; to leave the pair and replace "
+                        + "this server's data with that server's, use the control command ovsdb-server/connect-active-ovsdb-server");
+            }
             return SourceLink.NOBODY;
         }
         return plain.apply(made);
@@ -113,6 +120,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     private void trouble(String why) {
         if (why == null) {
             hasAnswered = true;
+            mayLeave = false;
             state = new SyncState.Connecting(source);
         } else {
             givenUp(why);
@@ -127,6 +135,11 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     /** Says whether the source is to be followed, from the next connection on. */
     void setFollowing(boolean now) {
         following = now;
+    }
+
+    /** Says whether the database leaves its pair if the source offers only rows. */
+    void setMayLeave(boolean now) {
+        mayLeave = now;
     }
 
     boolean isRetired() {

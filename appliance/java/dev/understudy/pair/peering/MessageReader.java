@@ -53,6 +53,7 @@ final class MessageReader {
             case PeerMethod.COMMITTED -> new Message.Committed(epoch, number(), bool(), register());
             case PeerMethod.ASK_AGAIN -> new Message.AskAgain(epoch);
             case PeerMethod.HAND_OVER -> new Message.HandOver(epoch, register(), position());
+            case PeerMethod.RESIGNED -> new Message.Resigned(epoch, number(), register(), position());
             case PeerMethod.SUPERSEDED -> new Message.Superseded(epoch);
             default -> throw bad("unknown method");
         };

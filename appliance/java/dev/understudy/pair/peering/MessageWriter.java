@@ -52,6 +52,7 @@ final class MessageWriter {
             case Message.Committed committed -> PeerMethod.COMMITTED;
             case Message.AskAgain askAgain -> PeerMethod.ASK_AGAIN;
             case Message.HandOver handOver -> PeerMethod.HAND_OVER;
+            case Message.Resigned resigned -> PeerMethod.RESIGNED;
             case Message.Superseded superseded -> PeerMethod.SUPERSEDED;
         };
     }
@@ -79,6 +80,10 @@ final class MessageWriter {
             case Message.HandOver handOver -> {
                 register(out, handOver.register());
                 position(out, handOver.end());
+            }
+            case Message.Resigned resigned -> {
+                register(out.value(resigned.question()), resigned.register());
+                position(out, resigned.end());
             }
             case Message.Superseded superseded -> { }
         }

@@ -123,7 +123,7 @@ public final class Participation implements CopyEvents {
         this.means = means;
         this.mailbox = new Mailbox(means.own());
         this.watch = new RoleWatch(means);
-        // With a register of its own, a server must notice even short pauses of its process.
+        // Partners with their own registers must hear each other more often than idle ticks allow.
         this.ticks = new IdleTimer(means.clock()::schedule, TICK_MS, isAlone() ? TICK_MS : IDLE_TICK_MS, this::tick);
     }
 
@@ -160,7 +160,7 @@ public final class Participation implements CopyEvents {
     }
 
     /** Whether this server keeps a register of its own. */
-    boolean isAlone() {
+    public boolean isAlone() {
         return settings.beginning().isAlone();
     }
 
@@ -509,6 +509,14 @@ public final class Participation implements CopyEvents {
 
     private Consumer<Register> answerTo(long askedMs) {
         return value -> tell(new Event.Answered(value, askedMs));
+    }
+
+    /** As {@link Event.Stop}. Completes when the resignation has been handed to the {@link Post}. */
+    public CompletableFuture<Void> stop() {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        tell(new Event.Stop());
+        mailbox.post(() -> stopped.complete(null));
+        return stopped;
     }
 
     /** Takes part no more, whatever it waits for. The copy stays as it is; nothing is asked of it any more once the answer is there. */

@@ -25,8 +25,6 @@ public interface PeerChannel {
 
     CompletableFuture<Boolean> ping();
 
-    void ifPortIsClosed(Runnable action);
-
     /** Hands a dialled connection over to row-by-row replication. From then on the link gets only announcements. */
     void followRowByRow();
 

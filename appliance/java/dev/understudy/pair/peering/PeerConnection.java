@@ -144,11 +144,6 @@ public final class PeerConnection implements PeerChannel, ConnectionHandler {
     }
 
     @Override
-    public void ifPortIsClosed(Runnable action) {
-        connection.ifPortIsClosed(action);
-    }
-
-    @Override
     public void close(CloseReason why) {
         connection.close(why);
     }

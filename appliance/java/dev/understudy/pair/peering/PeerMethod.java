@@ -22,6 +22,7 @@ public final class PeerMethod {
     static final String COMMITTED = PREFIX + "committed";
     static final String ASK_AGAIN = PREFIX + "ask_again";
     static final String HAND_OVER = PREFIX + "hand_over";
+    static final String RESIGNED = PREFIX + "resigned";
     static final String SUPERSEDED = PREFIX + "superseded";
     /** A copy begins: its number, epoch, position, schema and how many rows it has. */
     static final String CONTENTS = PREFIX + "contents";

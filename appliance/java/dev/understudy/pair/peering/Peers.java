@@ -61,7 +61,6 @@ public final class Peers implements Participation.Post, AutoCloseable {
     private final Set<String> overdue = new HashSet<>();
     private final Routes routes = new Routes();
     private final PeerTrust trust;
-    private final Departures departures;
     private final Twins twins;
     private long announcements;
     private long lookedMs;
@@ -84,7 +83,6 @@ public final class Peers implements Participation.Post, AutoCloseable {
         this.copies = new SnapshotProgress(clock::nowMs);
         this.home = home;
         this.trust = new PeerTrust(home);
-        this.departures = new Departures(home);
         this.twins = new Twins(clock, executor);
     }
 
@@ -362,7 +360,6 @@ public final class Peers implements Participation.Post, AutoCloseable {
         LOG.info("{}: lost the connection to server {}; if that is unexpected and lasts, check that server",
                 link.connection().name(), link.hello().server());
         routes.remove(link);
-        departures.down(link, routes.links());
     }
 
     long announcements() {
@@ -609,6 +606,12 @@ public final class Peers implements Participation.Post, AutoCloseable {
         executor.execute(() -> Optional.ofNullable(routes.link(database, to)).ifPresentOrElse(link -> link.calls().call(database, message, answer),
                 () -> answer.completeExceptionally(new IOException(to + " is not connected"))));
         return answer;
+    }
+
+    /** Completes when the servers that share a database have read what was sent to them so far, or are disconnected. */
+    public CompletableFuture<Void> flush(String database, Set<ServerId> servers) {
+        return CompletableFuture.completedFuture(database).thenComposeAsync(_ -> CompletableFuture.allOf(routes.linksInUse(database).stream()
+                .filter(link -> servers.contains(link.server())).map(link -> link.connection().ping()).toArray(CompletableFuture<?>[]::new)), executor);
     }
 
     public boolean isConnected(String database, ServerId server) {

@@ -128,8 +128,13 @@ final class ActiveRole implements Role {
                 }
                 yield this;
             }
-            // The pending proposal may drop the candidate or hand over, so an answer would not bind this server. The candidate asks again.
-            case Event.Received(ServerId from, Message.Follow question) when question.isPromoting() && proposed != null -> this;
+            case Event.Received(ServerId from, Message.Follow request) when isRequestToResign(from, request) -> {
+                if (proposed != null) {
+                    yield this; // The proposal may drop the candidate or hand over. The candidate asks again.
+                }
+                self.say("not active any more: " + from + " is being promoted");
+                yield new FollowingRole(self, null, connected, nowMs);
+            }
             case Event.Received(ServerId from, Message message) -> {
                 followers.hear(from, message, nowMs);
                 if (message instanceof Message.Held) {
@@ -149,6 +154,9 @@ final class ActiveRole implements Role {
             }
             case Event.Failed(String reason) -> {
                 self.warn("not active any more: " + reason + "; if no other server takes over, promote one; for advice, run: understudy status");
+                if (self.isAlone() && proposed != null && !isHandingOver()) {
+                    self.learn(proposed); // The own register has accepted it, and must not change after the resignation.
+                }
                 yield FollowingRole.broken(self, connected, reason, nowMs);
             }
             case Event.Drained(Position last) -> {
@@ -168,6 +176,16 @@ final class ActiveRole implements Role {
             next = isResigning ? resign(nowMs) : handOver(nowMs);
         }
         return next;
+    }
+
+    private boolean isRequestToResign(ServerId from, Message.Follow request) {
+        return request.isPromoting() && !request.replica() && self.isAlone() && request.epoch().equals(register.epoch()) && register.inSync().contains(from);
+    }
+
+    /** Sends the last records, because the process ends. Returns the index of the last record that may have been acknowledged. */
+    long finish() {
+        followers.feed();
+        return Math.max(Math.max(self.released(), begin), self.log.first().index());
     }
 
     /** Whether a partner that is away may have begun a later epoch. */
@@ -192,7 +210,7 @@ final class ActiveRole implements Role {
     private long committable(long nowMs) {
         // Without the register's word another server may be active, as after a pause of this process: then only what all in sync have is sure to last.
         if (self.policy() instanceof CommitPolicy.Async(long maximumLag) && isConfirmed(nowMs)) {
-            return Math.min(self.log.last().index(), followers.leastHeldByUnaware(leastHeld(self.log.last().index())) + maximumLag);
+            return Math.min(self.log.last().index(), leastHeld(self.log.last().index()) + maximumLag);
         }
         boolean isWaiting = self.policy() instanceof CommitPolicy.SyncStrict(int backups) && register.backups() < backups;
         return isWaiting ? Math.min(inherited, self.durable()) : leastHeld(self.durable());
@@ -208,7 +226,6 @@ final class ActiveRole implements Role {
         followers.mark(nowMs);
         if (proposed == null) {
             followers.forgetGone(nowMs);
-            followers.all().forEach(one -> one.getValue().isUnaware &= one.getValue().held <= one.getValue().noticeAfter && !isStalled(one.getKey(), nowMs));
         }
         if (nowMs - heartbeatMs >= self.timing.heartbeatMs()) {
             heartbeatMs = nowMs;
@@ -258,7 +275,7 @@ final class ActiveRole implements Role {
         List<ServerId> late = new ArrayList<>();
         int spare = self.policy() instanceof CommitPolicy.SyncStrict(int backups) ? register.backups() - backups : register.backups();
         for (ServerId server : register.inSync()) {
-            if (!server.equals(self.id) && late.size() < spare && isLate(server, nowMs) && !followers.of(server).isPromoting) {
+            if (!server.equals(self.id) && late.size() < spare && isLate(server, nowMs)) {
                 late.add(server);
             }
         }
@@ -266,31 +283,17 @@ final class ActiveRole implements Role {
             self.warn("continuing without " + late + (Collections.disjoint(late, connected)
                     ? ", which is disconnected; it is out of sync until it returns and catches up; if you did not stop it, check its host and the network"
                     : ", which did not keep up; it is out of sync until it catches up; if this repeats, check its load, its disk and the network"));
-            late.forEach(server -> followers.of(server).isUnaware = self.isAlone() && !isStalled(server, nowMs));
             propose(holding(register.without(late)), nowMs);
         }
     }
 
     private boolean isLate(ServerId server, long nowMs) {
         Follower follower = followers.of(server);
-        return isStalled(server, nowMs)
-                || follower.isStreaming && self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag;
-    }
-
-    /** Whether a follower has made no progress for so long that it would not take the end of this process for evidence. See {@link ActiveWatch}. */
-    private boolean isStalled(ServerId server, long nowMs) {
-        Follower follower = followers.of(server);
-        if (follower.isStreaming) {
-            return nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs();
+        if (!follower.isStreaming) {
+            return nowMs - follower.heardMs >= self.timing.graceMs() && nowMs >= reconnectMs;
         }
-        boolean mayBeListening = self.isAlone() && connected.contains(server)
-                && nowMs - Math.max(follower.interruptedMs, follower.progressMs) < self.timing.answerLimitMs();
-        return nowMs - follower.heardMs >= self.timing.graceMs() && nowMs >= reconnectMs && !mayBeListening;
-    }
-
-    /** The in-sync servers that may have been promoted with this server's answer. Nothing is acknowledged without them (rule 3). */
-    private List<ServerId> candidates() {
-        return register.inSync().stream().filter(server -> !server.equals(self.id) && followers.of(server).isPromoting).toList();
+        return nowMs - Math.min(follower.heardMs, follower.progressMs) >= self.timing.answerLimitMs()
+                || self.policy() instanceof CommitPolicy.Async(long maximumLag) && self.log.last().index() - follower.held > maximumLag;
     }
 
     /** Proposes to count on a backup that has caught up (rule 4). In an idle pair, one that is frozen lacks nothing either. */
@@ -353,10 +356,6 @@ final class ActiveRole implements Role {
     /** Takes what the register says. If that has forgotten everything, just now, nobody else can have been promoted. */
     private Role answered(Register current, long asked, long nowMs) {
         if (proposed != null && current.equals(proposed)) {
-            if (self.isAlone() && isHandingOver()) {
-                withdrawEvidence();
-            }
-            register.inSync().stream().map(followers::of).filter(Objects::nonNull).forEach(follower -> follower.noticeAfter = follower.sent);
             register = proposed;
             proposed = null;
             self.learn(register);
@@ -366,7 +365,7 @@ final class ActiveRole implements Role {
                 self.say("handed over to " + target);
                 return new FollowingRole(self, target, connected, new Message.HandOver(self.seen(), register, self.log.last()), nowMs);
             }
-            if (self.isAlone()) { // A backup that was dropped must hear of it before anything is acknowledged without it.
+            if (self.isAlone()) { // A cluster manager promotes a backup unless that knows of its removal.
                 connected.forEach(followers::tell);
             }
             if (forgotten != null) {
@@ -383,12 +382,6 @@ final class ActiveRole implements Role {
             return PromotingRole.refill(self, connected, current, nowMs);
         }
         return this;
-    }
-
-    /** Keeps the other backups from taking the end of this process for evidence while the successor takes over. See {@link ActiveWatch}. */
-    private void withdrawEvidence() {
-        self.partners().stream().filter(server -> connected.contains(server) && !server.equals(successor))
-                .forEach(server -> self.send(server, new DivergenceSearch(self).askForLast().forPromotion(false)));
     }
 
     /** Proposes to go on without a server that is gone for good, whatever the policy. Returns why it cannot, or null. */
@@ -443,7 +436,9 @@ final class ActiveRole implements Role {
     /** Stops being active once all that shall stay in sync have everything, or when that takes too long. */
     private Role resign(long nowMs) {
         long end = self.log.last().index();
-        if (isDrained && self.released() >= end && leastHeld(end) >= end) {
+        if (self.isAlone() && proposed != null) {
+            return this; // The own register must not change after the resignation.
+        } else if (isDrained && self.released() >= end && leastHeld(end) >= end) {
             self.say("not active any more: demoted on request");
         } else if (nowMs - drainingSinceMs >= self.timing.switchoverLimitMs()) {
             self.warn("not active any more: demoted on request, before all in-sync backups had confirmed the last writes"
@@ -451,18 +446,13 @@ final class ActiveRole implements Role {
         } else {
             return this;
         }
-        self.setDemoted(true);
         return new FollowingRole(self, null, connected, nowMs);
     }
 
     /** Hands over once the successor and every server that shall stay in sync has everything. */
     private Role handOver(long nowMs) {
         long end = self.log.last().index();
-        if (successor == null || proposed != null || !isDrained || self.released() < end || !followers.hasAll(successor, end) || !candidates().isEmpty()) {
-            return this;
-        }
-        // A backup that has just lost its connection cannot be told, and would still take the end of this process for evidence.
-        if (self.isAlone() && register.inSync().stream().anyMatch(server -> !server.equals(self.id) && !connected.contains(server) && !isLate(server, nowMs))) {
+        if (successor == null || proposed != null || !isDrained || self.released() < end || !followers.hasAll(successor, end)) {
             return this;
         }
         TreeSet<ServerId> holders = new TreeSet<>(Set.of(self.id, successor));
@@ -549,12 +539,6 @@ final class ActiveRole implements Role {
             return new Activity(RoleStatus.Condition.WAITING, "being demoted to backup");
         } else if (proposed != null && nowMs - waitingSinceMs >= self.timing.answerLimitMs()) {
             return new Activity(RoleStatus.Condition.REFUSING, self.awaitingRegister("writes wait: the failover register does not answer"));
-        }
-        for (ServerId candidate : candidates()) {
-            if (isLate(candidate, nowMs)) {
-                return new Activity(RoleStatus.Condition.REFUSING, "writes wait: " + candidate + " was being promoted when it last answered, and may be active"
-                        + "; reconnect it, or make sure that it is down and run here: understudy promote --force");
-            }
         }
         return serviceNow(nowMs) instanceof ClientService.Refusing refusing
                 ? new Activity(RoleStatus.Condition.REFUSING, "writes are refused: " + refusing.reason())

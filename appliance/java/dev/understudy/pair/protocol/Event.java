@@ -33,9 +33,6 @@ public sealed interface Event {
     /** There is none any more. */
     record Disconnected(ServerId peer) implements Event {}
 
-    /** The last connection to a peer has just ended, and its host says that nobody listens on its port. */
-    record Ended(ServerId peer) implements Event {}
-
     /** The peer that has just disconnected had proved nothing, so it is not to be remembered as a follower. */
     record Left(ServerId peer) implements Event {}
 
@@ -128,6 +125,9 @@ public sealed interface Event {
 
     /** This server shall stop being active without having handed over. */
     record Demote() implements Event {}
+
+    /** The process is about to end. The participant resigns if it was active last, and takes no further event. */
+    record Stop() implements Event {}
 
     /** This active server shall hand over to a backup that is in sync. */
     record SwitchOver(ServerId target) implements Event {}

@@ -15,16 +15,10 @@ final class Follower {
     boolean isStreaming;
     /** Whether it has asked where the logs part since it asked for records. It discards records until it asks for them again. */
     boolean isComparing;
-    /** Whether it has asked for evidence for its promotion, and has not followed since. It may be active. */
-    boolean isPromoting;
     /** Whether it lacks something that it had on disk, as it said. */
     boolean hasLost;
     /** Whether it is gone, and had proved nothing. */
     boolean hasLeft;
-    /** Whether it is dropped for its lag with async, and may not know that yet. It still bounds the lag then (rule 3). */
-    boolean isUnaware;
-    /** The last record that was sent before the notice of its drop. Messages arrive in order, so the report of a later one confirms the notice. */
-    long noticeAfter;
     /** Up to where records were sent. */
     long sent;
     /** Up to where it has everything on disk, as it said. */
@@ -33,8 +27,6 @@ final class Follower {
     long told;
     /** When it was last heard of, or lost. */
     long heardMs;
-    /** When it last lost a connection on which it was streaming, or was first expected. */
-    long interruptedMs;
     /** When it last held everything there was, or made progress towards that. */
     long progressMs;
     private final ArrayDeque<Underway> underway = new ArrayDeque<>();
@@ -43,7 +35,6 @@ final class Follower {
     private long arrived;
 
     Follower(long nowMs) {
-        interruptedMs = nowMs;
         heardMs = nowMs;
         progressMs = nowMs;
     }
@@ -70,7 +61,6 @@ final class Follower {
     }
 
     void stop(long nowMs) {
-        interruptedMs = isStreaming ? nowMs : interruptedMs;
         isStreaming = false;
         heardMs = nowMs;
     }

@@ -67,15 +67,6 @@ final class Followers {
         return least;
     }
 
-    /** The same for the servers that may not know of their drop. */
-    long leastHeldByUnaware(long atMost) {
-        long least = atMost;
-        for (Follower follower : followers.values()) {
-            least = follower.isUnaware ? Math.min(least, follower.held) : least;
-        }
-        return least;
-    }
-
     /** Whether a server follows and has everything up to an index on disk. */
     boolean hasAll(ServerId server, long end) {
         Follower follower = followers.get(server);
@@ -117,6 +108,10 @@ final class Followers {
         isSure = sure;
     }
 
+    boolean isSure() {
+        return isSure;
+    }
+
     /** Takes what a follower says. */
     void hear(ServerId from, Message message, long nowMs) {
         switch (message) {
@@ -125,7 +120,6 @@ final class Followers {
                 // Records that arrived after the answer would not join its log, and make it compare again: for as long as writes go on.
                 if (followers.containsKey(from)) {
                     followers.get(from).isComparing = true;
-                    followers.get(from).isPromoting = isPromoting;
                 }
                 Position common = lastHeld(probes);
                 long reached = common == null ? probes.getFirst().index() - 1 : common.index();

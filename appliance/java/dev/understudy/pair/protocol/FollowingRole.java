@@ -98,7 +98,8 @@ final class FollowingRole implements Role {
                     follow(active, nowMs);
                 }
             }
-            case Event.Connected(ServerId peer) when peer.equals(source) -> restart(nowMs);
+            // A server that is stopping closes its connections one by one. Asking to follow on the next one would cancel its resignation.
+            case Event.Connected(ServerId peer) when peer.equals(source) && !hasResigned(peer) -> restart(nowMs);
             case Event.Disconnected(ServerId peer) -> {
                 followers.lose(peer, nowMs);
                 if (peer.equals(source)) {
@@ -149,7 +150,7 @@ final class FollowingRole implements Role {
             }
             case Event.SwitchOver switchOver -> self.warn("no switchover: this server is not active; to see which one is, run: understudy status");
             case Event.Reached _, Event.Recovered _, Event.Arriving _, Event.Connected _, Event.Written _, Event.Drained _, Event.Policy _,
-                    Event.Unanswered _, Event.Demote _, Event.Replaced _, Event.Ended _, Event.Forget _ -> { }
+                    Event.Unanswered _, Event.Demote _, Event.Replaced _, Event.Stop _, Event.Forget _ -> { }
         }
         return this;
     }
@@ -216,7 +217,6 @@ final class FollowingRole implements Role {
     }
 
     private void copy(long nowMs) {
-        self.activeWatch.awaitCopy();
         show(RoleStatus.Condition.WAITING, "copying from " + source);
         ask(FollowerPhase.COPYING, new Message.Copy(self.seen(), self.settings.isReplica()), nowMs);
     }
@@ -236,7 +236,6 @@ final class FollowingRole implements Role {
             followers.mark(nowMs);
             followers.forgetGone(nowMs);
             followers.advance();
-            reportBroken();
         }
         if (retryTimer.isOver(nowMs) || phase == FollowerPhase.STREAMING && nowMs - heardMs >= self.timing.answerLimitMs()) {
             restart(nowMs);
@@ -248,10 +247,14 @@ final class FollowingRole implements Role {
         noteStaleness(nowMs);
     }
 
-    /** The active server may still wait for the outcome of this server's promotion (rule 3), and a broken server does not follow. */
-    private void reportBroken() {
-        ServerId active = self.seen().active();
-        if (phase == FollowerPhase.BROKEN && self.isAlone() && self.register().inSync().contains(self.id) && connected.contains(active)) {
+    private boolean hasResigned(ServerId server) {
+        return server.equals(self.seen().active()) && self.resignations.received() != null;
+    }
+
+    /** Answers the last active server, which wants to be active again. Only a server that follows would do that by itself. */
+    private void confirm(ServerId active, long nowMs) {
+        follow(active, nowMs);
+        if (phase == FollowerPhase.BROKEN) {
             self.send(active, new DivergenceSearch(self).askForLast());
         }
     }
@@ -285,15 +288,15 @@ final class FollowingRole implements Role {
         }
         if (message instanceof Message.Committed(Epoch epoch, long index, boolean isSure, Register register) && epoch.active().equals(from)) {
             self.learn(register);
-            if (!from.equals(source) && !isLed) {
+            if ((!from.equals(source) || hasResigned(from)) && !isLed) {
                 follow(from, nowMs);
             }
         }
-        if (message instanceof Message.Follow && from.equals(self.seen().active()) && !from.equals(source) && !isLed) {
-            follow(from, nowMs); // It has restarted, and waits for this server's word.
+        if (message instanceof Message.Follow question && from.equals(self.seen().active()) && (question.isPromoting() || !from.equals(source)) && !isLed) {
+            confirm(from, nowMs);
         }
-        if (self.isOwnEpoch() && !self.hasLost() && !self.settings.isReplica()) {
-            inform(from, message);
+        if (message instanceof Message.Start(Epoch _, boolean replica, Position last) && !replica && self.isOwnEpoch() && !self.hasLost()) {
+            sendTail(from, last);
         }
         if (from.equals(source)) {
             hear(message, nowMs);
@@ -304,25 +307,12 @@ final class FollowingRole implements Role {
         return this;
     }
 
-    /**
-     * Nobody is active since this server was. Who is in sync may be about to be promoted: it wants to know whether this server went on alone, and to have all
-     * that this one has, since each record may have been acknowledged before a restart.
-     */
-    private void inform(ServerId from, Message message) {
-        if (message instanceof Message.Start(Epoch epoch, boolean replica, Position last) && !replica && self.log.holds(last)) {
-            List<? extends LogEntry> entries = self.log.read(last.index(), self.log.last().index());
-            if (!entries.isEmpty()) {
-                self.send(from, new Message.Records(self.seen(), last, entries, self.released()));
-                tellAll(from);
-            }
-        } else if (message instanceof Message.Follow question && !question.replica()) {
-            tellAll(from);
+    /** Nobody has been active since this server was. A standby that is being promoted needs its last records. */
+    private void sendTail(ServerId candidate, Position after) {
+        List<? extends LogEntry> entries = self.log.holds(after) ? self.log.read(after.index(), self.log.last().index()) : List.of();
+        if (!entries.isEmpty()) {
+            self.send(candidate, new Message.Records(self.seen(), after, entries, self.released()));
         }
-    }
-
-    private void tellAll(ServerId to) {
-        self.send(to, new Message.Held(self.seen(), self.log.last()));
-        self.send(to, new Message.Committed(self.seen(), self.released(), false, self.register()));
     }
 
     private void hear(Message message, long nowMs) {
@@ -358,8 +348,14 @@ final class FollowingRole implements Role {
                 }
             }
             case Message.AskAgain _ when phase == FollowerPhase.STREAMING -> restart(nowMs);
+            case Message.Resigned _ when hasResigned(source) && (phase == FollowerPhase.STREAMING || phase == FollowerPhase.COMPARING) -> {
+                phase = FollowerPhase.ALONE;
+                retryTimer.end();
+                followers.setSure(false);
+                show(RoleStatus.Condition.WAITING, source + " has resigned");
+            }
             case Message.Contents _, Message.AskAgain _, Message.Follow _, Message.Start _, Message.Copy _, Message.Held _, Message.HandOver _,
-                    Message.Superseded _ -> { }
+                    Message.Resigned _, Message.Superseded _ -> { }
         }
     }
 
@@ -383,7 +379,6 @@ final class FollowingRole implements Role {
                         // Replicas learn it in the same way, also one that has had its answer and is about to ask for records.
                         connected.stream().filter(peer -> !peer.equals(source)).forEach(peer -> self.send(peer, new Message.AskAgain(self.seen())));
                     }
-                    self.activeWatch.follow();
                     stream(found, nowMs);
                 }
             }
@@ -485,7 +480,8 @@ final class FollowingRole implements Role {
     }
 
     Activity activity() {
-        return activity;
+        boolean isCutOff = self.settings.isReplica() && phase == FollowerPhase.STREAMING && !followers.isSure();
+        return isCutOff ? new Activity(RoleStatus.Condition.WAITING, "following " + source + ", which reports no active server") : activity;
     }
 
     ServerId source() {

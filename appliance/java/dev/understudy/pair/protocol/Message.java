@@ -19,7 +19,7 @@ public sealed interface Message {
      * @param replica whether it is only read from; a server that is not active answers replicas alone
      * @param told up to where the active server of this epoch has told it that everything is committed, or on disk: what that one lacks of it, it has
      *     lost; null when nothing is known
-     * @param isPromoting whether the answer is evidence for the sender's promotion. The receiver must assume that it succeeds, until the sender follows again
+     * @param isPromoting whether the sender wants to become active. A standby asks the last active server to resign; that server asks a standby to confirm
      */
     record Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told, boolean isPromoting) implements Message {
         public Follow(Epoch epoch, long question, List<Position> probes, boolean replica, Position told) {
@@ -61,7 +61,7 @@ public sealed interface Message {
      */
     record Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long committed) implements Message {}
 
-    /** A follower has everything up to a position on disk; or the server that was active last has records up to there, and may have acknowledged them. */
+    /** A follower has everything up to a position on disk. */
     record Held(Epoch epoch, Position upTo) implements Message {}
 
     /**
@@ -82,6 +82,14 @@ public sealed interface Message {
      * @param end where the epoch before ended; the receiver has everything up to there
      */
     record HandOver(Epoch epoch, Register register, Position end) implements Message {}
+
+    /**
+     * The last active server acknowledges nothing more until the receiver asks to follow again. See {@link Resignations}.
+     *
+     * @param question the number of the receiver's latest {@link Follow}
+     * @param end the last record that the sender may have acknowledged
+     */
+    record Resigned(Epoch epoch, long question, Register register, Position end) implements Message {}
 
     /** The answer to a message of an earlier epoch. */
     record Superseded(Epoch epoch) implements Message {}

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * <tr><td>{@link FollowingRole}</td><td>{@link PromotingRole}</td><td>it is promoted, handed over to, or goes on with its epoch after a restart</td></tr>
  * <tr><td>{@link PromotingRole}</td><td>{@link ActiveRole}</td><td>the register has it, and its fork is on disk</td></tr>
  * <tr><td>{@link PromotingRole}</td><td>{@link FollowingRole}</td><td>it is refused, called off, or fails, or there is a later epoch</td></tr>
- * <tr><td>{@link ActiveRole}</td><td>{@link FollowingRole}</td><td>it has handed over or was demoted, its copy fails, or there is a later epoch</td></tr>
+ * <tr><td>{@link ActiveRole}</td><td>{@link FollowingRole}</td><td>it hands over, is demoted, resigns or fails, or there is a later epoch</td></tr>
  * </table>
  */
 public final class Participant {
@@ -40,12 +40,14 @@ public final class Participant {
     /** A server that was active in an earlier epoch while this one was already; or null. */
     private Epoch rival;
     private long rivalMs;
-    /** Whether an invariant was violated. No event is processed after that. */
+    /** Whether the process is ending, or an invariant was violated. No event is processed after that. */
     private boolean isStopped;
     /** Whether it was active last, and becomes active again as soon as it is known that nobody else was. */
     private boolean isReturning;
     /** Whether it has ever met the server that it is told to follow, or is to be active anyway. */
     private boolean hasMet;
+    /** When it last asked its standbys to confirm its epoch. */
+    private long askedMs;
 
     /**
      * A server that has just started; what that leads to comes with its first step. What it has on disk it is told as {@link Event.Durable}.
@@ -106,7 +108,6 @@ public final class Participant {
             return self.take();
         }
         Epoch seen = self.seen();
-        self.activeWatch.take(event, nowMs);
         switch (event) {
             case Event.Connected(ServerId peer) -> connected.add(peer);
             case Event.Disconnected(ServerId peer) -> {
@@ -122,9 +123,14 @@ public final class Participant {
             case Event.Rejoin rejoin -> isReturning = false;
             case Event.Demote demote -> {
                 isReturning = false;
-                if (role instanceof FollowingRole && self.isOwnEpoch()) {
+                if (!(role instanceof PromotingRole) && self.isOwnEpoch()) {
                     self.setDemoted(true);
                 }
+            }
+            case Event.Stop _ -> {
+                isStopped = true;
+                self.resignations.send(_ -> true, role instanceof ActiveRole active ? active.finish() : self.log.last().index());
+                return self.take();
             }
             case Event.Reached(SortedSet<String> remotes) -> {
                 hasMet = true;
@@ -152,7 +158,14 @@ public final class Participant {
                     }
                 }
             }
+            if (event instanceof Event.Received(ServerId from, Message message)) {
+                self.resignations.hear(from, message, nowMs);
+            }
+            boolean wasActive = role instanceof ActiveRole;
             role = role.step(event, nowMs);
+            if (role instanceof FollowingRole) {
+                resign(event, wasActive);
+            }
             goOn(nowMs);
         }
         self.saveCommitted(nowMs);
@@ -180,15 +193,30 @@ public final class Participant {
                 && (!isActive || self.isOwnEpoch() && self.hasBegun() && !self.hasLost());
     }
 
+    /** A server that waits to resume its epoch resigns only to a standby that asks for that. Otherwise the last active server resigns to all (rule 5). */
+    private void resign(Event event, boolean wasActive) {
+        ServerId candidate = event instanceof Event.Received(ServerId from, Message.Follow question) && question.isPromoting() ? from : null;
+        if (wasActive && candidate != null && !self.isDemoted()) {
+            self.suspend();
+            isReturning = true;
+            hasMet = true;
+        }
+        boolean mayResume = isReturning && self.isReturning();
+        self.resignations.send(standby -> !mayResume || standby.equals(candidate), self.log.last().index());
+    }
+
     /** Has a backup that was active last be so again once its partners have said that none of them was promoted (rule 8). */
     private void goOn(long nowMs) {
         if (isWaiting() && self.unheard().isEmpty()) {
             isReturning = false;
-            role = PromotingRole.goOn(self, connected, Warrant.EVIDENCE, "resumed after a restart: no other server was active since", nowMs);
+            role = PromotingRole.goOn(self, connected, Warrant.EVIDENCE, "resumed: no other server was active meanwhile", nowMs);
+        } else if (isWaiting() && nowMs - askedMs >= self.timing.heartbeatMs()) {
+            askedMs = nowMs;
+            self.unheard().stream().filter(connected::contains).forEach(standby -> PromotingRole.askToConfirm(self, standby));
         }
     }
 
-    /** Whether this server was active before its restart, and will be again when its partners have answered. */
+    /** Whether this server was active before its restart or resignation, and will be again when its partners have answered. */
     public boolean isResuming() {
         return isReturning && hasMet && self.isReturning();
     }
@@ -300,7 +328,7 @@ public final class Participant {
                 self.log.last(), self.durable(), self.released(), self.hasLost(), self.partners(), followers);
     }
 
-    /** Whether an invariant was violated. */
+    /** Whether it takes no more events. */
     public boolean isStopped() {
         return isStopped;
     }

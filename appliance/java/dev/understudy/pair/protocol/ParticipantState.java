@@ -27,7 +27,7 @@ final class ParticipantState {
     final Settings settings;
     final Timeouts timing;
     final RecordLog log;
-    final ActiveWatch activeWatch;
+    final Resignations resignations = new Resignations(this);
     /** What is added to the time to get the date. */
     private final long dateOffsetMs;
     private final List<Effect> effects = new ArrayList<>();
@@ -55,7 +55,6 @@ final class ParticipantState {
         this.id = settings.id();
         this.settings = settings;
         this.timing = settings.timing();
-        this.activeWatch = new ActiveWatch(this);
         this.log = log;
         this.facts = facts;
         this.policy = settings.policy();
@@ -135,6 +134,9 @@ final class ParticipantState {
     }
 
     void send(ServerId to, Message message) {
+        if (to.equals(facts.seen().active())) {
+            resignations.noteSent(message);
+        }
         add(new Effect.Send(to, message));
     }
 
@@ -180,8 +182,9 @@ final class ParticipantState {
         lose(false);
     }
 
-    boolean hasCaughtUp() {
-        return hasCaughtUp;
+    /** This server has resigned on request. From now on it waits for its standbys as after a restart. */
+    void suspend() {
+        hasCaughtUp = false;
     }
 
     /** Whether what this server knows of the register is as new as can be. */
@@ -245,7 +248,7 @@ final class ParticipantState {
         agreeing.add(other);
     }
 
-    /** Another server is being promoted. */
+    /** Another server is being promoted, or may be. */
     void withdrawAgreement(ServerId other) {
         agreeing.remove(other);
     }
@@ -254,6 +257,7 @@ final class ParticipantState {
     void disagree(ServerId other) {
         agreeing.remove(other);
         heardMs.remove(other);
+        resignations.lose(other);
     }
 
     /** Whether this server was the last to be active, as far as it knows, has not been since it started, and has lost nothing. */

@@ -7,9 +7,7 @@ import dev.understudy.serve.role.Register;
 import dev.understudy.serve.role.ServerId;
 import dev.understudy.store.record.LogEntry;
 import dev.understudy.store.record.Position;
-import java.time.Instant;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,15 +25,13 @@ final class PromotingRole implements Role {
         record Asking() implements Phase {}
 
         /**
-         * Was in sync when it last heard, and asks the one that was active last whether it went on alone, and for what it lacks. Also asks its
-         * {@link Rivals}.
+         * Was in sync when it last heard. Asks its {@link Rivals}, and then the server that was active last for its resignation and its last records.
          *
-         * @param active that one
-         * @param end up to where it has records, as it says; null as long as it has not
+         * @param active the server that was active last
          * @param asked the index after which it was last asked for records; -1 before the first time
          * @param sinceMs since when nothing came
          */
-        record Hearing(ServerId active, Position end, long asked, long sinceMs) implements Phase {}
+        record Hearing(ServerId active, long asked, long sinceMs) implements Phase {}
 
         /** Asked what the register says. */
         record Reading() implements Phase {}
@@ -77,17 +73,6 @@ final class PromotingRole implements Role {
     private long branchMs;
     /** Whether the options, and not a command, have this server begin an epoch. */
     private boolean isConfigured;
-    /** The questions of this promotion to the server that was active last. */
-    private final Set<Long> ownQuestions = new HashSet<>();
-    /** Whether that server has answered one of them, so that what it says next is current. */
-    private boolean isAnswered;
-    /** The last question to the server that was active last, and when it was asked. */
-    private long question;
-    private long questionMs;
-    /** Whether that question has been answered. An answer to an earlier one may have been delayed while its server went on alone. */
-    private boolean isQuestionAnswered;
-    /** Whether the server that was active last has told this one what the register says. */
-    private boolean isTold;
     /** Whether this server was active until the promotion began, so that clients may be waiting for its last records. */
     private boolean wasActive;
     /** Whether no write is under way. */
@@ -157,11 +142,11 @@ final class PromotingRole implements Role {
         promoting.warrant = warrant;
         Register known = self.register();
         ServerId last = known.epoch().active();
-        boolean mayAsk = self.isWithoutNews() ? connected.contains(last) || !self.reached().isEmpty()
+        boolean mayAsk = self.isWithoutNews() && !promoting.knowsLastActive() ? connected.contains(last) || !self.reached().isEmpty()
                 : promoting.isInSync(known) && (promoting.knowsLastActive() ? promoting.awaitsRival() : warrant == Warrant.EVIDENCE && !last.equals(self.id));
         if (!force && mayAsk) {
             self.serve(BACKUP);
-            promoting.enter(new Phase.Hearing(last, null, -1, nowMs), nowMs);
+            promoting.enter(new Phase.Hearing(last, -1, nowMs), nowMs);
             return promoting;
         }
         boolean mayGuess = !force && !self.isAlone() && !self.mayHaveMissedNote() && promoting.isInSync(known);
@@ -195,13 +180,13 @@ final class PromotingRole implements Role {
                 if (!connected.containsAll(self.partners()) && !self.settings.beginning().isToldOfPartner()) {
                     self.add(new Effect.Seek(self.reached()));
                 }
-                connected.forEach(peer -> ask(peer, nowMs));
+                connected.forEach(this::ask);
             }
-            case Phase.Hearing(ServerId active, Position end, long asked, long sinceMs) -> {
+            case Phase.Hearing(ServerId active, long asked, long sinceMs) -> {
                 if (!connected.contains(active) && self.isWithoutNews()) {
                     self.add(new Effect.Seek(self.reached()));
                 }
-                connected.forEach(peer -> ask(peer, nowMs)); // Anybody may know of a later epoch.
+                connected.forEach(this::ask); // Anybody may know of a later epoch.
             }
             case Phase.Reading reading -> {
                 self.add(new Effect.ReadRegister());
@@ -262,11 +247,11 @@ final class PromotingRole implements Role {
                 yield new FollowingRole(self, null, connected, nowMs);
             }
             case Event.Rejoin rejoin -> new FollowingRole(self, null, connected, nowMs).step(rejoin, nowMs);
-            // Only a following server tells the candidate whether it lacks writes.
+            // Only a following server resigns.
             case Event.Received(ServerId from, Message.Follow follow) when follow.isPromoting() && warrant == Warrant.EVIDENCE ->
                     stay(from + " is being promoted; for the outcome, run: understudy status", nowMs).step(event, nowMs);
             case Event.Connected(ServerId peer) -> {
-                ask(peer, nowMs);
+                ask(peer);
                 yield this;
             }
             default -> {
@@ -282,73 +267,61 @@ final class PromotingRole implements Role {
             case Event.Promote(boolean force, String why) when force -> {
                 return begin(self, connected, Warrant.FORCE, why, nowMs);
             }
-            case Event.Connected(ServerId peer) -> ask(peer, nowMs);
-            case Event.Ended ended when knowsLastActive() && !awaitsRival() -> enter(new Phase.Reading(), nowMs);
-            case Event.Received(ServerId from, Message.Common common) when from.equals(active) -> {
-                isAnswered |= ownQuestions.contains(common.question());
-                isQuestionAnswered |= common.question() == question;
-            }
+            case Event.Connected(ServerId peer) -> ask(peer);
             case Event.Received(ServerId from, Message.Common common) -> {
-                if (rivals.take(from, common) && !awaitsRival()) {
-                    if (knowsLastActive()) {
-                        enter(new Phase.Reading(), nowMs);
-                    } else if (isAnswered) {
-                        ask(active, nowMs); // Its earlier answer may be outdated by now.
-                    }
+                if (rivals.take(from, common) && connected.contains(active)) {
+                    ask(active);
                 }
             }
-            case Event.Received(ServerId from, Message.Records(Epoch epoch, Position before, List<? extends LogEntry> entries, long upTo))
+            case Event.Received(ServerId from, Message.Records(Epoch _, Position before, List<? extends LogEntry> entries, long _))
                     when from.equals(active) && before.equals(self.log.last()) -> self.add(new Effect.Append(entries));
-            case Event.Received(ServerId from, Message.Held(Epoch epoch, Position end)) when from.equals(active) ->
-                    phase = new Phase.Hearing(active, end, hearing.asked(), hearing.sinceMs());
             case Event.Received(ServerId from, Message.Committed committed) when from.equals(active) -> {
-                if (isAnswered || hearing.end() != null) {
-                    return told(committed, hearing, nowMs);
+                self.learn(committed.register());
+                if (!self.register().inSync().contains(self.id)) {
+                    return stay(lacking("may lack", "has"), nowMs);
                 }
-                self.learn(committed.register()); // It may have dropped this server, and end before it answers.
             }
-            case Event.Tick tick when warrant != Warrant.EVIDENCE && knowsLastActive() && nowMs - beganMs >= self.timing.retryMs() -> {
-                enter(new Phase.Reading(), nowMs); // The rivals' answers would only improve the basis.
-            }
-            case Event.Tick tick when nowMs - hearing.sinceMs() >= ASKING_LIMIT_MS -> {
-                if (isAnswered && warrant == Warrant.EVIDENCE && awaitsRival()) {
-                    return stay(obstacle(self.register()), nowMs);
-                } else if (isAnswered) {
-                    return stay("it lacks writes that " + active + " may have acknowledged; promote " + active + " instead", nowMs);
+            case Event.Tick _ when nowMs - hearing.sinceMs() >= ASKING_LIMIT_MS -> {
+                if (self.resignations.received() != null && !knowsLastActive() && connected.contains(active)) {
+                    return stay(lacking("lacks", "may have"), nowMs);
                 }
                 enter(new Phase.Reading(), nowMs);
+                return this;
             }
             default -> {
-                return promote(event, nowMs);
+                Role next = promote(event, nowMs);
+                if (next != this) {
+                    return next;
+                }
             }
+        }
+        return weigh(hearing, nowMs);
+    }
+
+    /** Continues once this server has every record that the last active server may have acknowledged. */
+    private Role weigh(Phase.Hearing hearing, long nowMs) {
+        Message.Resigned resigned = self.resignations.received();
+        Position last = self.log.last();
+        if (knowsLastActive()) {
+            // A cluster manager waits less, because the rivals' answers would only improve the basis.
+            if (!awaitsRival() || warrant != Warrant.EVIDENCE && nowMs - beganMs >= self.timing.retryMs()) {
+                enter(new Phase.Reading(), nowMs);
+            }
+        } else if (resigned != null && !resigned.register().inSync().contains(self.id)) {
+            return stay(lacking("may lack", "has"), nowMs);
+        } else if (resigned != null && self.register().isAfter(resigned.register())) {
+            return stay(hearing.active() + " has older failover state than it once sent to this server, as if its disk was replaced"
+                    + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
+        } else if (resigned != null && last.index() > hearing.asked() && connected.contains(hearing.active())) {
+            phase = new Phase.Hearing(hearing.active(), last.index(), nowMs);
+            self.send(hearing.active(), new Message.Start(self.seen(), false, last));
         }
         return this;
     }
 
-    /** The server that was active last says who was in sync. This one needs each of its records, unless it knows which ones it has acknowledged. */
-    private Role told(Message.Committed committed, Phase.Hearing hearing, long nowMs) {
-        ServerId active = hearing.active();
-        Position last = self.log.last();
-        if (!committed.register().inSync().contains(self.id)) {
-            self.learn(committed.register());
-            return stay("it may lack writes that " + active + " has acknowledged; promote " + active + " instead", nowMs);
-        } else if (self.register().isAfter(committed.register())) {
-            return stay(active + " has older failover state than it once sent to this server, as if its disk was replaced"
-                    + "; compare both servers with ovsdb-client dump, then run on the one with the right data: understudy promote --force", nowMs);
-        } else if (!isAnswered) {
-            self.learn(committed.register()); // This may be the late reply to an earlier request, so it is no evidence.
-        } else if (committed.isSure() ? committed.index() <= last.index() && isQuestionAnswered && nowMs - questionMs < self.timing.retryMs()
-                : self.hasCaughtUp() || hearing.end() != null && self.log.hasHad(hearing.end())) {
-            self.learn(committed.register());
-            if (warrant != Warrant.EVIDENCE || !awaitsRival()) {
-                isTold = true;
-                enter(new Phase.Reading(), nowMs);
-            }
-        } else if (hearing.end() != null && last.index() > hearing.asked()) {
-            phase = new Phase.Hearing(active, hearing.end(), last.index(), nowMs);
-            self.send(active, new Message.Start(self.seen(), false, last));
-        }
-        return this;
+    private String lacking(String lacks, String has) {
+        ServerId active = self.seen().active();
+        return "it " + lacks + " writes that " + active + " " + has + " acknowledged; promote " + active + " instead";
     }
 
     private Role stay(String obstacle, long nowMs) {
@@ -356,22 +329,20 @@ final class PromotingRole implements Role {
         return lost(self.register(), nowMs);
     }
 
-    /** Asks as if to follow, which tells the other one in which epoch this server was active: it objects if it knows of a later one. */
-    private void ask(ServerId peer, long nowMs) {
-        if (phase instanceof Phase.Hearing hearing && !peer.equals(hearing.active())) {
+    /** The active server is asked last, because it stops acknowledging. */
+    private void ask(ServerId peer) {
+        if (!(phase instanceof Phase.Hearing hearing)) {
+            askToConfirm(self, peer);
+        } else if (!peer.equals(hearing.active())) {
             rivals.ask(peer);
-            return;
+        } else if (warrant != Warrant.EVIDENCE || rivals.unanswered().isEmpty()) {
+            self.resignations.request();
         }
-        Message.Follow follow = new DivergenceSearch(self).askForLast();
-        if (phase instanceof Phase.Hearing) {
-            question = follow.question();
-            ownQuestions.add(question);
-            questionMs = nowMs;
-            isQuestionAnswered = false;
-            // A server that is no longer active returns the question's number only to a replica, and its state only to a backup.
-            self.send(peer, follow.forPromotion(true));
-        }
-        self.send(peer, phase instanceof Phase.Hearing ? follow.forPromotion(false) : follow);
+    }
+
+    /** Tells a partner in which epoch this server was active. The partner asks to follow, or objects if it knows of a later epoch. */
+    static void askToConfirm(ParticipantState self, ServerId partner) {
+        self.send(partner, new DivergenceSearch(self).askForLast().forPromotion(false));
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */
@@ -400,7 +371,7 @@ final class PromotingRole implements Role {
     /** What a server that was active last waits for, in words. */
     static String awaiting(ParticipantState self) {
         String partners = names(self.unheard());
-        return "this server was active before its restart, and takes no writes until " + partners + " answers with its data, as it may have been promoted"
+        return "this server was active last, and takes no writes until " + partners + " answers with its data, as it may have been promoted"
                 + "; start " + partners + ", or accept the loss of any writes made there with: understudy promote --force";
     }
 
@@ -540,7 +511,9 @@ final class PromotingRole implements Role {
      * server may have another policy, or another backup.
      */
     private boolean knowsLastActive() {
-        return isTold || self.mayKnowRegister() && (!self.isAlone() || self.seen().active().equals(self.id) || self.activeWatch.hasEnded());
+        Message.Resigned resigned = self.resignations.received();
+        return resigned == null ? self.mayKnowRegister() && (!self.isAlone() || self.seen().active().equals(self.id))
+                : resigned.register().inSync().contains(self.id) && !self.register().isAfter(resigned.register()) && self.log.hasHad(resigned.end());
     }
 
     /** Whether a rival that has not answered yet is connected, and so may still do that. */
@@ -558,13 +531,12 @@ final class PromotingRole implements Role {
         if (!isInSync(current)) {
             return "it may lack acknowledged writes; promote one of the servers in sync: " + current.inSync();
         }
-        String since = " after record " + self.log.last().index()
-                + self.activeWatch.heardMs().stream().mapToObj(ms -> " (" + Instant.ofEpochSecond(self.dateMs(ms) / 1_000) + ")").findAny().orElse("");
-        return (knowsLastActive() || isAnswered
+        ServerId active = current.epoch().active();
+        String since = " after record " + self.log.last().index() + self.resignations.lastHeard().map(time -> " (" + time + ")").orElse("");
+        return (knowsLastActive() || connected.contains(active) && !rivals.unanswered().isEmpty()
                 ? names(rivals.unanswered()) + " has not confirmed that it is still a backup, and may have been promoted and have acknowledged writes"
                         + since + (awaitsRival() ? "; check it and the network" : "; start it with this server as its source")
-                : current.epoch().active() + ", which was active last, does not answer, and may have acknowledged writes without this server"
-                        + since + "; start it")
+                : active + ", which was active last, does not answer, and may have acknowledged writes without this server" + since + "; start it")
                 + ", or make sure that it is down or has lost its data, and accept the loss with: understudy promote --force";
     }
 

@@ -31,8 +31,8 @@ public enum Right {
     /** Sending records, ending an epoch, and forwarding other clients' writes and locks. */
     LEAD(EnumSet.of(SERVER),
             "understudy.challenge", "understudy.common", "understudy.records", "understudy.committed", "understudy.ask_again", "understudy.contents",
-            "understudy.rows", "understudy.contents_end", "understudy.hand_over", "understudy.superseded", "understudy.compared", "understudy.call",
-            "understudy.return"),
+            "understudy.rows", "understudy.contents_end", "understudy.hand_over", "understudy.resigned", "understudy.superseded", "understudy.compared",
+            "understudy.call", "understudy.return"),
     PROBE(EnumSet.allOf(Principal.Kind.class), "/livez", "/readyz", "/health", "/primary", "/replica", "/sync", "/page.css", "/page.js"),
     OBSERVE(EnumSet.of(SERVER, ADMINISTRATOR, READER, OBSERVER), "/", "/status", "/metrics"),
     /** Also the rows and the metrics about rows on the pages of {@link #OBSERVE}. */

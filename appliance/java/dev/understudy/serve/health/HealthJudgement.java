@@ -392,6 +392,8 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     } else if (isBackup && copy.mode() == FailoverMode.MANUAL && roleStatus.epoch().active().equals(copy.self())) {
                         add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, roleStatus.state().replaceFirst("; start .*", ""),
                                 understudy("start the partner; if it stays down, accept the loss of any writes that only it has", "promote", "--force"));
+                    } else if (roleStatus.role() == RoleStatus.Role.REPLICA && source != null && source.role().equals(PeerStatus.BACKUP)) {
+                        add(FindingCode.NO_ACTIVE_SERVER, Health.DEGRADED, roleStatus.state(), understudy("for advice, run on " + source.id(), "status"));
                     } else if (source != null || roleStatus.role() == RoleStatus.Role.PROMOTING) {
                         add(FindingCode.CATCHING_UP, Health.DEGRADED, roleStatus.state(),
                                 roleStatus.role() == RoleStatus.Role.PROMOTING ? decider(copy.mode()).after("if this persists, ") : WAIT);

@@ -251,7 +251,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
         }
         try {
             backups.add(host, pair.apply(host.served().name()));
-        } catch (OvsdbException e) {
+        } catch (OvsdbException | AdministrationException e) {
             hosts.remove(host.served().name()).close();
             throw new AdministrationException(e.getMessage(), e);
         }
@@ -603,7 +603,7 @@ public final class Server implements Administration, Sessions.Converter, Databas
     @Override
     public void close() {
         close(() -> {
-            participations.leaveGroup();
+            participations.takeLeave();
             clusters.handOver();
             sessions.dismiss(databases.all());
         });

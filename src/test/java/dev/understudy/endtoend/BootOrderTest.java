@@ -12,6 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.understudy.support.DatabaseFile;
 import dev.understudy.support.EmbeddedServers;
+import dev.understudy.support.Endpoint;
+import dev.understudy.support.Json;
+import dev.understudy.support.JsonRpcClient;
 import dev.understudy.support.Program;
 import dev.understudy.support.ServerKind;
 import dev.understudy.support.pair.Contents;
@@ -235,29 +238,68 @@ class BootOrderTest {
     @Test
     @Tag("release")
     @EmbeddedServers(false)
-    void aBackupThatHasSeenTheActiveProcessEndNeedsNoForce() {
-        startPair();
-        a.kill();
-        assertTrue(control(b, "understudy/promote").contains("active in epoch 2/b"));
+    void aServerThatStopsResignsEachOfItsDatabases() {
+        a = stage.member(Product.OURS, "a");
+        b = stage.member(Product.OURS, "b");
+        a.start(List.of("--server-name=a", "--sync-from=" + b.remote(), "--active",
+                DatabaseFile.create(ServerKind.PEER, directory, "nb-a", DatabaseFile.NORTHBOUND).toString()));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote(),
+                DatabaseFile.create(ServerKind.PEER, directory, "nb-b", DatabaseFile.NORTHBOUND).toString()));
+        awaitWhole();
+        a.stop();
+        assertEquals(2, control(b, "understudy/promote").lines().filter(line -> line.contains("active in epoch 2/b")).count());
         a.start();
         awaitWhole();
         b.stop();
-        assertTrue(control(a, "understudy/promote").contains("active in epoch 3/a"));
+        assertEquals(2, control(a, "understudy/promote").lines().filter(line -> line.contains("active in epoch 3/a")).count());
     }
 
-    /** The backup has a connection for each database. */
     @Test
-    @Tag("release")
-    @EmbeddedServers(false)
-    void itHasSeenThatForEachDatabase() {
+    void aClosedPortIsNoResignation() throws IOException {
         a = stage.member(Product.OURS, "a");
         b = stage.member(Product.OURS, "b");
-        a.start(List.of("--server-name=a", "--active", DatabaseFile.create(ServerKind.PEER, directory, "nb-a", DatabaseFile.NORTHBOUND).toString()));
-        b.start(List.of("--server-name=b", "--sync-from=" + a.remote(),
-                DatabaseFile.create(ServerKind.PEER, directory, "nb-b", DatabaseFile.NORTHBOUND).toString()));
-        Stream.of(a, b).forEach(member -> awaitHealth(member, "ok\n"));
+        a.start(List.of("--server-name=a"));
+        b.start(List.of("--server-name=b", "--sync-from=" + a.remote()));
+        awaitWhole();
+        String listening = control(a, "ovsdb-server/list-remotes").lines().filter(remote -> remote.startsWith("ptcp:")).findFirst().orElseThrow();
+        control(a, "ovsdb-server/remove-remote", listening);
+        awaitHealth(a, "0 of 1 backups in sync");
+        try (JsonRpcClient client = JsonRpcClient.connect(new Endpoint.Unix(a.socket()))) {
+            assertTrue(client.transact(Json.of("['Ledger',{'op':'insert','table':'Entry','row':{'serial':1}}]")).get(0).has("uuid"));
+        }
         a.kill();
-        assertEquals(2, control(b, "understudy/promote").lines().filter(line -> line.contains("active in epoch 2/b")).count());
+        String refusal = refusal(b, "understudy/promote");
+        assertTrue(refusal.matches("(?s).*may have acknowledged writes without this server after record \\d+ \\(20.*promote --force.*"), refusal);
+    }
+
+    @Test
+    void aFormerActiveServerDoesNotReturnWithExcludedTablesAndItsStandbyKeepsItsRows() throws IOException {
+        startPair();
+        byte[] older = Files.readAllBytes(a.database());
+        write(a, 4, 5);
+        a.stop();
+        Files.write(a.database(), older);
+        List<String> options = List.of("--sync-from=" + b.remote(), "--sync-exclude-tables=Ledger:Mark");
+        a.launch(options);
+        Waiting.until(PairStage.LIMIT, () -> !a.isRunning(), a::toString);
+        assertTrue(a.logText().contains("Ledger has been in a pair"), a::toString);
+        Files.delete(Path.of(a.database() + ".understudy"));
+        a.start(options);
+        awaitHealth(b, "this server has been in a pair");
+        assertEquals(numbers(1, 5), serials(b));
+        awaitSerials(a, numbers(1, 5));
+    }
+
+    @Test
+    void aReplicaOfAStandbyIsNotOkWithoutAnActiveServer() {
+        startPair();
+        Member replica = stage.member(Product.OURS, "r");
+        replica.start(List.of("--replica", "--sync-from=" + b.remote()));
+        awaitHealth(replica, "ok\n");
+        a.stop();
+        awaitHealth(replica, "which reports no active server");
+        control(b, "understudy/promote");
+        awaitHealth(replica, "ok\n");
     }
 
     @Test

@@ -75,6 +75,7 @@ class ForeignSourceTest {
     @Test
     void aStandbyThatCopiesRowsIsNotFollowed() throws IOException {
         String connected = former.remote() + ": connected to server";
+        Files.delete(Path.of(former.database() + ".understudy"));
         awaitLogAfter(() -> former.start(List.of("--sync-from=" + active.remote(), "--sync-exclude-tables=Ledger:Mark")), connected);
         awaitSerials(former, numbers(1, 20));
         awaitLogAfter(this::restart, connected);
@@ -84,14 +85,17 @@ class ForeignSourceTest {
     }
 
     @Test
-    void openVswitchIsFollowedOnlyAfterADemotion() throws IOException {
-        String refusal = "and this server was active last";
+    void openVswitchIsFollowedOnlyOnCommand() throws IOException {
+        String refusal = "and this server has been in a pair";
         try (ServerProcess _ = openVswitchInItsPlace()) {
             Waiting.until(PairStage.LIMIT, () -> active.logText().contains(refusal), active::toString);
             write(active, 21, 30);
             awaitLogAfter(this::restart, refusal);
             assertEquals(numbers(1, 30), serials(active));
             active.control("understudy/demote");
+            awaitLogAfter(this::restart, refusal);
+            assertEquals(numbers(1, 30), serials(active));
+            active.control("ovsdb-server/connect-active-ovsdb-server");
             awaitSerials(active, numbers(1, 10));
         }
     }
@@ -107,13 +111,15 @@ class ForeignSourceTest {
     }
 
     @Test
-    void aRestartWithANewSourceFollowsAStandbyThatCopiesRows() throws IOException {
+    void aRestartWithANewSourceIsNoCommand() throws IOException {
         try (ServerProcess _ = openVswitchInItsPlace()) {
             Member copy = stage.member(Product.OURS, "c");
             copy.start(List.of("--sync-from=" + former.remote()));
             awaitSerials(copy, numbers(1, 10));
             active.stop();
-            active.start(List.of("--sync-from=" + copy.remote()));
+            awaitLogAfter(() -> active.start(List.of("--sync-from=" + copy.remote())), "and this server has been in a pair");
+            assertEquals(numbers(1, 20), serials(active));
+            active.control("ovsdb-server/connect-active-ovsdb-server");
             awaitSerials(active, numbers(1, 10));
         }
     }

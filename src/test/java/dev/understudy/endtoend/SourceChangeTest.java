@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that is told to follow a server of another kind than before, by a command or by its options: it goes on, with nobody's help. */
+/** A backup that is told to follow a server of another kind than before, by a command, or by its options if it was in no pair. */
 @Tag("long")
 @EmbeddedServers
 class SourceChangeTest {

@@ -65,6 +65,7 @@ final class Requests {
             add("understudy.committed", head + "9,true," + register);
             add("understudy.ask_again understudy.superseded", head + "null");
             add("understudy.hand_over", head + register + "," + position);
+            add("understudy.resigned", head + "1," + register + "," + position);
             add("understudy.contents", "'S',1,[9,'b']," + position + "," + Deployment.SOUTH + ",0");
         }
     }

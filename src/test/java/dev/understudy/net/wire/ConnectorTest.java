@@ -15,14 +15,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Active remotes against listeners that come and go. */
 @Timeout(60)
@@ -59,24 +56,6 @@ class ConnectorTest {
             assertEquals(CloseReason.Kind.LOCAL, made.getFirst().awaitClosed().kind());
             assertEquals(CloseReason.END_OF_FILE, accepted.getFirst().awaitClosed());
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aClosedPortIsToldFromAClosedConnection(boolean isTcp) {
-        String place = isTcp ? "tcp:127.0.0.1:" + Ports.free() : "unix:" + directory.resolve("socket");
-        AtomicInteger closed = new AtomicInteger();
-        Listener listener = wire.listen(isTcp ? "ptcp:" + place.substring(place.lastIndexOf(':') + 1) + ":127.0.0.1" : "p" + place, Recorder.into(accepted));
-        try (listener; Connector _ = wire.connect(place, Recorder.into(made))) {
-            Waiting.until("both ends", () -> made.size() == 1 && accepted.size() == 1);
-            made.getFirst().connection.ifPortIsClosed(closed::incrementAndGet);
-            Waiting.until("all attempts", () -> accepted.size() == 4);
-            assertEquals(0, closed.get());
-        }
-        Waiting.until("the refusal", () -> {
-            made.getFirst().connection.ifPortIsClosed(closed::incrementAndGet);
-            return closed.get() > 0;
-        });
     }
 
     @Test

@@ -29,6 +29,7 @@ class EvidenceTest extends ParticipantStage {
     private static final Event APPOINT = new Event.Appoint("manager");
 
     private CommitPolicy policy = new CommitPolicy.Sync(1);
+    private long confirmation;
 
     private void restart(Register register) {
         log.add(1, 5);
@@ -41,7 +42,8 @@ class EvidenceTest extends ParticipantStage {
     private void follow(ServerId... inSync) {
         restart(register(3, 2, B, inSync));
         Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
-        hear(B, new Message.Common(EPOCH, question.question(), log.last(), false, List.of()));
+        confirmation = question.question();
+        hear(B, new Message.Common(EPOCH, confirmation, log.last(), false, List.of()));
         hear(B, new Message.Committed(EPOCH, 5, true, server.register()));
     }
 
@@ -70,9 +72,9 @@ class EvidenceTest extends ParticipantStage {
         return said + run(new Event.Tick());
     }
 
-    private void seeTheEnd() {
+    private void hearResignation() {
+        hear(B, new Message.Resigned(EPOCH, confirmation, server.register(), log.last()));
         take(new Event.Disconnected(B));
-        take(new Event.Ended(B));
     }
 
     private Message.Follow followQuestion() {
@@ -85,11 +87,6 @@ class EvidenceTest extends ParticipantStage {
 
     private void confirm(ServerId standby, List<Effect> asked) {
         run(new Event.Received(standby, new Message.Common(server.epoch(), questionTo(standby, asked), log.last(), true, List.of())));
-    }
-
-    private void answerAsActive(List<Effect> asked) {
-        hear(B, new Message.Common(EPOCH, questionTo(B, asked), log.last(), false, List.of()));
-        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
     }
 
     private void assertActive(long epoch, Basis basis) {
@@ -105,21 +102,12 @@ class EvidenceTest extends ParticipantStage {
     }
 
     @Test
-    void theEndOfTheActiveProcessIsEvidenceForGood() {
+    void aResignationIsEvidenceForGood() {
         follow(A, B);
-        seeTheEnd();
+        hearResignation();
         nowMs += 3_600_000;
         take(new Event.Paused(1_000));
         run(PROMOTE);
-        assertActive(3, Basis.PROVEN);
-    }
-
-    @Test
-    void itMayComeAfterTheCommand() {
-        follow(A, B);
-        take(new Event.Disconnected(B));
-        run(PROMOTE);
-        run(new Event.Ended(B));
         assertActive(3, Basis.PROVEN);
     }
 
@@ -128,52 +116,6 @@ class EvidenceTest extends ParticipantStage {
         follow(A, B);
         take(new Event.Disconnected(B));
         assertRefused("after record 5 (2026-01-02T00:00:00Z)");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"silent", "late", "paused", "paused, noticed later"})
-    void anEndIsNoneIfTheActiveServerHadTimeToGoOnAlone(String why) {
-        follow(A, B);
-        nowMs += why.equals("silent") ? timing.answerLimitMs() / 2 : 0;
-        take(why.equals("paused") ? new Event.Paused(timing.graceMs()) : new Event.Tick());
-        take(new Event.Disconnected(B));
-        nowMs += why.equals("late") ? timing.graceMs() : 0;
-        take(new Event.Ended(B));
-        take(why.equals("paused, noticed later") ? new Event.Paused(timing.graceMs()) : new Event.Tick());
-        assertRefused("b, which was active last, does not answer");
-    }
-
-    @Test
-    void aServerThatHasStartedAgainMayHaveGoneOnUnlessItHasLostItsData() {
-        follow(A, B);
-        seeTheEnd();
-        take(new Event.Connected(B));
-        hear(B, new Message.Follow(EPOCH, 1, List.of(log.last()), false, null));
-        assertRefused("b, which was active last, does not answer");
-        hear(B, new Message.Follow(Epoch.NONE, 1, List.of(log.first()), false, null));
-        run(PROMOTE);
-        assertActive(3, Basis.PROVEN);
-    }
-
-    @Test
-    void anActiveServerThatAnswersSaysWhoIsInSync() {
-        follow(A, B);
-        long question = questionTo(B, take(PROMOTE));
-        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
-        assertEquals(RoleStatus.Role.PROMOTING, server.role(), "that may have been under way for long");
-        hear(B, new Message.Common(EPOCH, question, log.last(), false, List.of()));
-        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
-        assertActive(3, Basis.PROVEN);
-    }
-
-    @Test
-    void aDelayedAnswerIsNoEvidence() {
-        follow(A, B);
-        long question = questionTo(B, take(PROMOTE));
-        nowMs += timing.retryMs();
-        hear(B, new Message.Common(EPOCH, question, log.last(), false, List.of()));
-        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, server.register())));
-        assertEquals(RoleStatus.Role.PROMOTING, server.role());
     }
 
     @Test
@@ -187,7 +129,7 @@ class EvidenceTest extends ParticipantStage {
     @Test
     void anotherBackupMayHaveBeenPromoted() {
         follow(A, B, C);
-        seeTheEnd();
+        hearResignation();
         assertRefused("c has not confirmed that it is still a backup");
         take(new Event.Connected(C));
         confirm(C, take(PROMOTE));
@@ -198,7 +140,7 @@ class EvidenceTest extends ParticipantStage {
     void itsConnectionIsNoEvidenceAndNeitherIsItsAnswerToAnEarlierPromotion() {
         follow(A, B, C);
         take(new Event.Connected(C));
-        seeTheEnd();
+        hearResignation();
         List<Effect> first = take(PROMOTE);
         assertTrue(runUnanswered(new Event.Tick()).contains("c has not confirmed that it is still a backup"));
         take(PROMOTE);
@@ -210,7 +152,7 @@ class EvidenceTest extends ParticipantStage {
     void aBackupAnswersAnotherOnlyUntilItsOwnPromotionBegins() {
         follow(A, B, C);
         take(new Event.Connected(C));
-        seeTheEnd();
+        hearResignation();
         assertEquals(7, said(Message.Common.class, hear(C, promotionQuestion(true))).question());
         take(PROMOTE);
         assertFalse(has(Effect.Send.class, hear(C, promotionQuestion(true))));
@@ -224,10 +166,10 @@ class EvidenceTest extends ParticipantStage {
     }
 
     @Test
-    void anEndIsNoEvidenceAfterThatServerHasAskedForItsOwnPromotion() {
+    void aResignationIsNoEvidenceAfterThatServerHasAskedForItsOwnPromotion() {
         follow(A, B);
         said(Message.Common.class, hear(B, promotionQuestion(true)));
-        seeTheEnd();
+        hearResignation();
         assertRefused("b, which was active last, does not answer");
     }
 
@@ -237,47 +179,11 @@ class EvidenceTest extends ParticipantStage {
         take(new Event.Connected(B));
         take(new Event.Connected(C));
         hear(B, followQuestion());
-        assertEquals(server.register(), said(Message.Committed.class, hear(B, promotionQuestion(false))).register());
+        assertEquals(server.register(), said(Message.Resigned.class, hear(B, promotionQuestion(false))).register());
         hear(C, followQuestion());
         assertRefused("takes no writes until b answers");
         hear(B, followQuestion());
         assertActive(2, Basis.PROVEN);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anActiveServerThatHasAnsweredAPromotionDoesNotGoOnAlone(boolean isForced) {
-        restart(register(3, 2, A, A, B));
-        take(new Event.Connected(B));
-        hear(B, followQuestion());
-        hear(B, promotionQuestion(false));
-        take(new Event.Disconnected(B));
-        write();
-        runUnanswered(new Event.Durable(log.last()));
-        assertEquals(5, server.released());
-        assertEquals(RoleStatus.Condition.REFUSING, server.roleStatus(nowMs).condition());
-        run(isForced ? FORCE : new Event.Received(B, followQuestion()));
-        runUnanswered(new Event.Tick());
-        assertEquals(log.last().index(), server.released());
-    }
-
-    @Test
-    void theActiveServerIsAskedAgainOnceTheOtherBackupHasAnswered() {
-        follow(A, B, C);
-        take(new Event.Connected(C));
-        List<Effect> asked = take(PROMOTE);
-        answerAsActive(asked);
-        assertEquals(RoleStatus.Role.PROMOTING, server.role());
-        answerAsActive(hear(C, new Message.Common(EPOCH, questionTo(C, asked), log.last(), true, List.of())));
-        assertActive(3, Basis.PROVEN);
-    }
-
-    @Test
-    void aRefusalNamesTheSilentBackupIfTheActiveServerHasAnswered() {
-        follow(A, B, C);
-        take(new Event.Connected(C));
-        answerAsActive(take(PROMOTE));
-        assertRefused("c has not confirmed that it is still a backup");
     }
 
     @Test
@@ -297,19 +203,9 @@ class EvidenceTest extends ParticipantStage {
     void aClusterManagerIsNotStoppedByASilentBackup() {
         follow(A, B, C);
         take(new Event.Connected(C));
-        seeTheEnd();
+        hearResignation();
         runUnanswered(APPOINT);
         assertActive(DATED_EPOCH + 1, Basis.ASSUMED);
-    }
-
-    @Test
-    void aBackupThatIsDroppedJustAfterTheCommandIsRefusedAlthoughTheActiveServerEnds() {
-        follow(A, B);
-        run(PROMOTE);
-        run(new Event.Received(B, new Message.Committed(EPOCH, 5, true, register(4, 2, B, B))));
-        take(new Event.Disconnected(B));
-        assertTrue(run(new Event.Ended(B)).contains("it may lack acknowledged writes"));
-        assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
     @Test
@@ -340,7 +236,7 @@ class EvidenceTest extends ParticipantStage {
     @Test
     void forceOnTheActiveServerOvertakesAPartnerThatIsAway() {
         follow(A, B);
-        seeTheEnd();
+        hearResignation();
         run(PROMOTE);
         run(FORCE);
         assertActive(DATED_EPOCH + 1, Basis.ASSUMED);
@@ -349,7 +245,7 @@ class EvidenceTest extends ParticipantStage {
     @Test
     void aForceOvertakesAnAbsentPartnerAlsoWithEvidence() {
         follow(A, B);
-        seeTheEnd();
+        hearResignation();
         run(FORCE);
         assertActive(DATED_EPOCH + 1, Basis.ASSUMED);
     }

@@ -169,6 +169,7 @@ class InitialRoleTest extends ParticipantStage {
         ask(B, new Epoch(2, A));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
         take(new Event.Promote(false, "operator"));
+        ask(B, new Epoch(2, A));
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
         assertFalse(facts.demoted());
     }

@@ -29,18 +29,9 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Answered(server.register(), nowMs));
     }
 
-    /** B returns the number of the question. */
-    private void confirm(List<Effect> asked) {
-        hear(B, new Message.Common(EPOCH, questionTo(B, asked), log.last(), true, List.of()));
-    }
-
-    /** B says up to where it has records, and what it knows of the register. */
-    private void answer(long end, Register register) {
-        hear(B, new Message.Held(register.epoch(), position(1, end)));
-        hear(B, new Message.Committed(register.epoch(), 1, false, register));
-        if (server.role() == RoleStatus.Role.PROMOTING) {
-            take(new Event.Answered(server.register(), nowMs));
-        }
+    /** B answers with the end of its log and its register. */
+    private List<Effect> resign(List<Effect> asked, long end, Register register) {
+        return hear(B, new Message.Resigned(EPOCH, questionTo(B, asked), register, position(1, end)));
     }
 
     private List<Effect> giveUp() {
@@ -49,6 +40,7 @@ class LastActiveTest extends ParticipantStage {
     }
 
     private void assertPromoted() {
+        take(new Event.Answered(server.register(), nowMs));
         Register next = server.register().promoting(A, new TreeSet<>(List.of(A)), EPOCH, log.last());
         assertTrue(has(Effect.AppendFork.class, take(new Event.Answered(next, nowMs))));
         take(new Event.Durable(log.last()));
@@ -58,8 +50,7 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void itIsLookedForWhereItWasFoundAndAsked() {
         assertEquals(new TreeSet<>(List.of("tcp:b")), only(Effect.Seek.class, take(new Event.Promote(false, "operator"))).remotes());
-        confirm(take(new Event.Connected(B)));
-        answer(5, register(3, 2, B, A, B));
+        resign(take(new Event.Connected(B)), 5, register(3, 2, B, A, B));
         assertPromoted();
     }
 
@@ -68,17 +59,14 @@ class LastActiveTest extends ParticipantStage {
         take(new Event.Connected(B));
         List<Effect> effects = take(new Event.Promote(false, "operator"));
         assertFalse(has(Effect.Seek.class, effects));
-        confirm(effects);
-        answer(5, register(3, 2, B, A, B));
+        resign(effects, 5, register(3, 2, B, A, B));
         assertPromoted();
     }
 
     @Test
     void whoWentOnAloneIsToBePromotedInstead() {
         take(new Event.Connected(B));
-        take(new Event.Promote(false, "operator"));
-        hear(B, new Message.Held(EPOCH, log.last()));
-        List<Effect> effects = hear(B, new Message.Committed(EPOCH, 5, false, register(4, 2, B, B)));
+        List<Effect> effects = resign(take(new Event.Promote(false, "operator")), 5, register(4, 2, B, B));
         assertTrue(effects.toString().contains("promote b instead"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
@@ -87,9 +75,7 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whoHasForgottenIsNotBelieved() {
         take(new Event.Connected(B));
-        take(new Event.Promote(false, "operator"));
-        hear(B, new Message.Held(EPOCH, log.last()));
-        List<Effect> effects = hear(B, new Message.Committed(EPOCH, 1, false, register(2, 2, B, A, B)));
+        List<Effect> effects = resign(take(new Event.Promote(false, "operator")), 5, register(2, 2, B, A, B));
         assertTrue(effects.toString().contains("b has older failover state"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
@@ -98,16 +84,11 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whatOnlyItHasIsFetchedFirst() {
         take(new Event.Connected(B));
-        confirm(take(new Event.Promote(false, "operator")));
-        Register register = register(3, 2, B, A, B);
-        hear(B, new Message.Held(EPOCH, position(1, 8)));
-        assertEquals(log.last(), said(Message.Start.class, hear(B, new Message.Committed(EPOCH, 5, false, register))).from());
+        assertEquals(log.last(), said(Message.Start.class, resign(take(new Event.Promote(false, "operator")), 8, register(3, 2, B, A, B))).from());
         hear(B, new Message.Records(EPOCH, position(1, 5), List.of(new Record(position(1, 6)), new Record(position(1, 7))), 5));
-        answer(8, register);
-        assertEquals(RoleStatus.Role.PROMOTING, server.role());
+        assertEquals(log.last(), said(Message.Start.class, take(new Event.Durable(log.last()))).from());
         hear(B, new Message.Records(EPOCH, position(1, 7), List.of(new Record(position(1, 8))), 5));
         take(new Event.Durable(log.last()));
-        answer(8, register);
         assertPromoted();
         assertEquals(position(1, 8), log.at(8));
     }
@@ -116,20 +97,19 @@ class LastActiveTest extends ParticipantStage {
     @Test
     void whoCannotSendWhatOnlyItHasIsToBePromotedInstead() {
         take(new Event.Connected(B));
-        confirm(take(new Event.Promote(false, "operator")));
-        answer(8, register(3, 2, B, A, B));
+        resign(take(new Event.Promote(false, "operator")), 8, register(3, 2, B, A, B));
         List<Effect> effects = giveUp();
         assertTrue(effects.toString().contains("promote b instead"), effects::toString);
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
-    /** It is active again, and does not know yet what it had acknowledged. */
     @Test
-    void whoDoesNotSayWhatItHasIsNotBelieved() {
+    void aHeartbeatIsNoResignation() {
         take(new Event.Connected(B));
-        confirm(take(new Event.Promote(false, "operator")));
-        hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
+        take(new Event.Promote(false, "operator"));
+        hear(B, new Message.Committed(EPOCH, 5, true, register(3, 2, B, A, B)));
         giveUp();
+        take(new Event.Answered(server.register(), nowMs));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
     }
 
@@ -159,17 +139,6 @@ class LastActiveTest extends ParticipantStage {
         assertPromoted();
     }
 
-    /** What an active server remembers that has just started may be less than it had acknowledged. */
-    @Test
-    void whoFollowsItMustCatchUpFirst() {
-        Message.Follow question = said(Message.Follow.class, take(new Event.Connected(B)));
-        said(Message.Start.class, hear(B, new Message.Common(EPOCH, question.question(), log.last(), false, List.of())));
-        confirm(take(new Event.Promote(false, "operator")));
-        hear(B, new Message.Committed(EPOCH, 5, false, register(3, 2, B, A, B)));
-        giveUp();
-        assertEquals(RoleStatus.Role.BACKUP, server.role());
-    }
-
     /** The other side of it. */
     @Test
     void whoWasActiveLastSaysWhoIsInSyncAndSendsWhatItHas() {
@@ -177,10 +146,8 @@ class LastActiveTest extends ParticipantStage {
         facts = new PersistentFacts(own, register(3, 2, A, A, B), own, new TreeSet<>(List.of(A, B)), position(1, 4), Epoch.NONE, 1, false, false);
         server = new Participant(new Settings(A, new CommitPolicy.Sync(1), Timeouts.DEFAULT, false, InitialRole.FOLLOWER), log, facts, nowMs, 0);
         take(new Event.Connected(B));
-        List<Effect> answer = hear(B, new Message.Follow(own, 1, List.of(position(1, 3)), false, null));
-        assertEquals(log.last(), said(Message.Held.class, answer).upTo());
-        assertEquals(register(3, 2, A, A, B), said(Message.Committed.class, answer).register());
-        assertFalse(said(Message.Committed.class, answer).isSure());
+        List<Effect> answer = hear(B, new Message.Follow(own, 1, List.of(position(1, 3)), false, null, true));
+        assertEquals(new Message.Resigned(own, 1, register(3, 2, A, A, B), log.last()), said(Message.Resigned.class, answer));
         Message.Records records = said(Message.Records.class, hear(B, new Message.Start(own, false, position(1, 3))));
         assertEquals(List.of(position(1, 4), position(1, 5)), records.entries().stream().map(LogEntry::position).toList());
         assertEquals(List.of(), hear(B, new Message.Start(own, false, log.last())));

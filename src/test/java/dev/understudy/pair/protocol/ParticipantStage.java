@@ -123,7 +123,7 @@ abstract class ParticipantStage {
         return found.getFirst();
     }
 
-    /** The number of the question to a peer. A promotion sends it twice to the last active server. */
+    /** The number of the question to a peer. */
     static long questionTo(ServerId peer, List<Effect> effects) {
         List<Long> numbers = effects.stream().flatMap(effect -> effect instanceof Effect.Send(ServerId to, Message.Follow follow) && to.equals(peer)
                 ? Stream.of(follow.question()) : Stream.empty()).distinct().toList();

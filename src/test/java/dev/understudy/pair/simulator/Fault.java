@@ -15,6 +15,24 @@ enum Fault {
             dieFor(story, server, false);
         }
     },
+    /** A process is stopped, and is started again. An operator often promotes another server meanwhile, or much later. */
+    PROCESS_STOPS {
+        @Override
+        void happen(Story story, SimulatedServer server) {
+            int life = server.incarnation();
+            server.handle(new Event.Stop());
+            story.in(story.random().nextInt(STOP_MS), () -> {
+                if (server.incarnation() == life) {
+                    dieFor(story, server, false);
+                }
+            });
+            story.in(duration(story), () -> {
+                if (story.isManual() && !story.isPeace()) {
+                    PROMOTE.happen(story, story.other(server));
+                }
+            });
+        }
+    },
     /** A host loses power, and comes back. */
     POWER_FAILS {
         @Override
@@ -139,7 +157,7 @@ enum Fault {
             server.handle(new Event.SwitchOver(story.other(server).id()));
         }
     },
-    /** An operator promotes a server. With manual failover, a link often fails while that server collects its evidence. */
+    /** An operator promotes a server. With manual failover, a link often fails while that server waits for answers. */
     PROMOTE {
         @Override
         void happen(Story story, SimulatedServer server) {
@@ -221,6 +239,7 @@ enum Fault {
     };
 
     private static final int CUT_OFF_FOR_COMMAND_MS = 11_000;
+    private static final int STOP_MS = 60;
     private static final int PROMOTION_MS = 300;
 
     /** The only wiring that has this fault; null if both have it. */

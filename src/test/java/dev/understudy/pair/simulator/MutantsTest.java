@@ -57,7 +57,7 @@ class MutantsTest {
         }
 
         Wiring wiring() {
-            return edits.getFirst().file().startsWith("../peering/") ? Wiring.PEERING : Wiring.PROTOCOL;
+            return name.startsWith("peering:") ? Wiring.PEERING : name.startsWith("resignation:") ? Wiring.UNFORCED : Wiring.PROTOCOL;
         }
 
         @Override
@@ -130,10 +130,15 @@ class MutantsTest {
                 new Mutant(759, "5: a restart continues an epoch whose fork was lost", "PromotingRole", "} else if (self.hasBegun()) {", "} else if (true) {"),
                 new Mutant(860, "8: silence is consent", "PromotingRole", "!self.unheard().isEmpty()",
                         "!self.unheard().isEmpty() && nowMs - beganMs < ASKING_LIMIT_MS"),
-                new Mutant(152, "5: a lost connection is evidence", "PromotingRole", "self.activeWatch.hasEnded()", "true"),
+                new Mutant(152, "5: a lost connection is evidence", "PromotingRole", "(!self.isAlone() || self.seen().active().equals(self.id))", "true"),
+                new Mutant(1, "resignation: a late one counts", "Resignations", " && resigned.question() == confirmation", ""),
+                new Mutant(1, "resignation: one counts repeatedly, also after its server has resumed", "Resignations", "received = null;", ""),
+                new Mutant(1, "resignation: it is sent before the last acknowledgement", "Participant",
+                        "if (role instanceof FollowingRole) {\n                resign",
+                        "if (role instanceof FollowingRole || role instanceof ActiveRole && self.isDemoted()) {\n                resign"),
+                new Mutant(1, "resignation: an active server continues after it", "ActiveRole",
+                        "yield new FollowingRole(self, null, connected, nowMs);", "self.resignations.send(from::equals, finish()); yield this;"),
                 new Mutant(44, "5: a force does not overtake servers that are away", "PromotingRole", "Math.max(after.number(), seconds)", "after.number()"),
-                new Mutant(13_628, "3: an active server goes on without a standby whose promotion it has answered", "ActiveRole",
-                        " && !followers.of(server).isPromoting)", ")"),
                 new Mutant(10_962, "7: committed records give way to any history", "Divergence", ": Verdict.KEEP;", ": Verdict.DISCARD_WRITES;"),
                 new Mutant(44, "7: a full copy ignores the ancestry", "Divergence", "Math.min(parent(own), parent(foreign))", "Long.MAX_VALUE"),
                 new Mutant(12, "7: lost writes are not reported", "Divergence", "isAccepted ? Verdict.DISCARD_WRITES", "isAccepted ? Verdict.DISCARD"),

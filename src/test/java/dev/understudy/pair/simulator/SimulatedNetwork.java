@@ -10,7 +10,6 @@ import java.util.SplittableRandom;
 final class SimulatedNetwork implements Network {
     private static final int DELAY_LIMIT_MS = 20;
     private static final int NOTICE_LIMIT_MS = 3_000;
-    private static final int PROBE_LIMIT_MS = 100;
     private static final int RECONNECT_EVERY_MS = 100;
 
     /** One direction of a connection. */
@@ -91,7 +90,7 @@ final class SimulatedNetwork implements Network {
                 direction.held.add(() -> arrive(direction, sent, action));
                 return;
             }
-            direction.lastArrivalMs = Math.max(direction.lastArrivalMs, story.nowMs() + 1 + random.nextInt(DELAY_LIMIT_MS));
+            direction.lastArrivalMs = Math.max(direction.lastArrivalMs, story.nowMs() + 1 + random.nextInt(story.delayLimitMs(DELAY_LIMIT_MS)));
             story.at(direction.lastArrivalMs, () -> {
                 if (generation != sent) {
                     return;
@@ -194,23 +193,9 @@ final class SimulatedNetwork implements Network {
         for (Link link : links) {
             if (link.there.from == server || link.there.to == server) {
                 link.from(server).fromKnows = false;
-                if (!host && link.isOpen) {
-                    probe(link, server);
-                }
                 link.close(host ? NOTICE_LIMIT_MS : 5);
             }
         }
-    }
-
-    /** The other end of a link finds the port of a server closed, unless that has started again, or the link is dead. */
-    private void probe(Link link, SimulatedServer server) {
-        SimulatedServer other = link.from(server).to;
-        int life = other.incarnation();
-        story.in(6 + random.nextInt(PROBE_LIMIT_MS), () -> {
-            if (!server.isUp() && !link.there.isDead && !link.back.isDead) {
-                other.handleIn(life, new Event.Ended(server.id()));
-            }
-        });
     }
 
     @Override

@@ -115,6 +115,7 @@ final class SimulatedPeering {
             case Event.SwitchOver(ServerId target) -> administration.switchOver(DATABASE, target.name());
             case Event.Forget(ServerId partner) -> administration.forget(DATABASE, partner.name());
             case Event.Rejoin _ -> replace();
+            case Event.Stop _ -> participation.stop();
             default -> participation.tell(event);
         }
     }

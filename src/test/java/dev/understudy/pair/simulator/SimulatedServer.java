@@ -225,7 +225,7 @@ final class SimulatedServer {
         isBroken = false;
         isBusy = false;
         pausedUntilMs = 0;
-        if (story.wiring() == Wiring.PROTOCOL) {
+        if (story.wiring() != Wiring.PEERING) {
             begin(new Participant(settings, log, disk.facts, localMs(), story.dateMs()));
         } else {
             peering = new SimulatedPeering(story, this, settings);

@@ -9,11 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -31,7 +29,6 @@ final class SimulatedSockets implements Network {
 
     private final Story story;
     private final Map<Direction, Long> deadUntilMs = new HashMap<>();
-    private final Set<SimulatedServer> withoutPower = new HashSet<>();
     private final List<End> open = new ArrayList<>();
     private int connections;
 
@@ -90,11 +87,6 @@ final class SimulatedSockets implements Network {
 
     @Override
     public void lose(SimulatedServer server, boolean host) {
-        if (host) {
-            withoutPower.add(server);
-        } else {
-            withoutPower.remove(server);
-        }
         open.stream().filter(end -> end.host() == server).toList().forEach(end -> end.shut(!host));
     }
 
@@ -237,15 +229,6 @@ final class SimulatedSockets implements Network {
             pings.add(ping);
             transmit(() -> other.transmit(() -> ping.complete(true)));
             return ping;
-        }
-
-        @Override
-        public void ifPortIsClosed(Runnable action) {
-            story.in(1 + story.random().nextInt(2 * DELAY_LIMIT_MS), () -> {
-                if (!other.host().isUp() && !withoutPower.contains(other.host()) && works(host(), other.host())) {
-                    process.run(action);
-                }
-            });
         }
 
         @Override

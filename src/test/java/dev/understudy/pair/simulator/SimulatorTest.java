@@ -35,6 +35,13 @@ class SimulatorTest {
         assertTrue(figures.acknowledged() > 100 * PEERING_STORIES && figures.promotions() > PEERING_STORIES, () -> "the stories were too quiet: " + figures);
     }
 
+    @Test
+    @Tag("long")
+    void withoutForceNoWriteIsLostWhateverTheTimeouts() {
+        Simulation.Figures figures = Simulation.play(Wiring.UNFORCED, FIRST_SEED, STORIES);
+        assertTrue(figures.acknowledged() > 20 * STORIES && figures.promotions() > STORIES, () -> "the stories were too quiet: " + figures);
+    }
+
     private static void play(long firstSeed, long count) {
         Simulation.Figures figures = Simulation.play(Wiring.PROTOCOL, firstSeed, count);
         assertTrue(figures.acknowledged() > 100 * count, () -> "the stories were too quiet: " + figures);

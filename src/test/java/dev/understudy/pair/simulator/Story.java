@@ -24,13 +24,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** A story that follows from its seed: some seconds of work and faults, then peace, and the judgement. */
 final class Story {
     private static final int FAULTS_MS = 12_000;
     /** Long enough for an operator's command to time out. */
-    private static final int PEERING_FAULTS_MS = 16_000;
+    private static final int LONG_FAULTS_MS = 16_000;
     private static final long FIRST_DATE_MS = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
     /** Within this time after the last fault writes must succeed again. */
     private static final int RECOVERY_LIMIT_MS = 10_000;
@@ -38,6 +39,7 @@ final class Story {
     /** The modules in which the real peering logs every fault. */
     private static final List<String> LOGS = List.of("failover", "replication");
     private static final int CLIENTS = 3;
+    private static final int LONG_DELAY_ONE_IN = 50;
     private static final int NOTES_ONE_IN = 8;
     private static final int FORWARDS_ONE_IN = 10;
     /** As servers have it, but for what is too rare there for so short a story. */
@@ -53,6 +55,8 @@ final class Story {
     private final SplittableRandom random;
     private final Wiring wiring;
     private final int faultsMs;
+    /** The limit for a message that is held up; 0 if none is. */
+    private final int longDelayMs;
     private final Calendar calendar;
     private final List<SimulatedServer> servers = new ArrayList<>();
     private final SimulatedRegister register;
@@ -91,21 +95,23 @@ final class Story {
     Story(Wiring wiring, long seed, boolean traced) {
         this.wiring = wiring;
         boolean isPeered = wiring == Wiring.PEERING;
-        faultsMs = isPeered ? PEERING_FAULTS_MS : FAULTS_MS;
+        faultsMs = wiring == Wiring.PROTOCOL ? FAULTS_MS : LONG_FAULTS_MS;
         calendar = new Calendar(faultsMs + RECOVERY_LIMIT_MS + REST_MS);
         random = new SplittableRandom(seed);
         trace = traced ? new ArrayList<>() : null;
         int count = 2 + random.nextInt(2);
         candidates = count;
-        forwards = !isPeered && seed % FORWARDS_ONE_IN == 0;
+        boolean isUnforced = wiring == Wiring.UNFORCED;
+        longDelayMs = isUnforced ? 1 << random.nextInt(5, 13) : 0;
+        forwards = wiring == Wiring.PROTOCOL && seed % FORWARDS_ONE_IN == 0;
         int replicas = Math.max(0, random.nextInt(6) - 3);
-        isManual = random.nextInt(3) == 0;
-        isForceUsed = random.nextInt(isManual ? 2 : 8) == 0;
-        hasAgent = isManual && random.nextInt(4) == 0;
+        isManual = isUnforced || random.nextInt(3) == 0;
+        isForceUsed = !isUnforced && random.nextInt(isManual ? 2 : 8) == 0;
+        hasAgent = !isUnforced && isManual && random.nextInt(4) == 0;
         isMeshed = !isManual || !isPeered && !hasAgent && random.nextBoolean();
         // A replica without proof is ignored for good once it has seen a later epoch than its source.
         hasSecret = isPeered && (!isManual || random.nextBoolean() || replicas > 0);
-        CommitPolicy policy = switch (random.nextInt(4)) {
+        CommitPolicy policy = switch (random.nextInt(isUnforced ? 1 : 0, 4)) {
             case 0 -> new CommitPolicy.Async(5 + random.nextInt(20));
             case 1 -> new CommitPolicy.SyncStrict(1);
             case 2 -> new CommitPolicy.Sync(count - 1);
@@ -121,17 +127,29 @@ final class Story {
         cast = count + " servers" + (replicas > 0 ? " and " + replicas + " replicas" : "") + ", " + policy + ", "
                 + (isManual ? "manual" : "lease " + timing.leaseMs() + " ms, " + beginning) + (hasNotes ? ", notes" : "")
                 + (hasAgent ? ", started by an agent" : isMeshed ? "" : ", connected as told") + (isForceUsed ? ", force" : "")
-                + (forwards ? ", forwarding" : "") + (isPeered ? ", peering" : "") + (hasSecret ? " with a secret" : "");
+                + (forwards ? ", forwarding" : "") + (isPeered ? ", peering" : "") + (isUnforced ? ", arbitrary timeouts" : "")
+                + (hasSecret ? " with a secret" : "");
         // A real log takes its lineage from its first record, so that one is common to all.
         Position start = new Position(uuid(1), isPeered ? 1 : 0, uuid(2));
         Register first = new Register(1, new Epoch(1, new ServerId("s0")), new TreeSet<>(List.of(new ServerId("s0"))), null);
         register = new SimulatedRegister(this, judge, first);
         for (int i = 0; i < count + replicas; i++) {
             Options options = isManual ? new Options(new ServerId(i == 0 ? "s1" : "s0"), i == 0 || i < count && random.nextBoolean(), i >= count) : null;
-            Settings settings = new Settings(new ServerId("s" + i), policy, timing, i >= count, isManual ? options.beginning(PersistentFacts.NONE) : beginning);
+            Settings settings = new Settings(new ServerId("s" + i), policy, isUnforced ? anyTimeouts() : timing, i >= count,
+                    isManual ? options.beginning(PersistentFacts.NONE) : beginning);
             servers.add(new SimulatedServer(this, judge, settings, options, start, 0.98 + random.nextDouble() * 0.04));
         }
         network = isPeered ? new SimulatedSockets(this) : new SimulatedNetwork(this, servers, random.nextInt(3) == 0);
+    }
+
+    private Timeouts anyTimeouts() {
+        IntSupplier any = () -> 1 + random.nextInt(1 << random.nextInt(6, 13));
+        return new Timeouts(any.getAsInt(), any.getAsInt(), any.getAsInt(), any.getAsInt(), any.getAsInt(), 0, any.getAsInt(), any.getAsInt(), false);
+    }
+
+    /** The limit for the delay of the next message. */
+    int delayLimitMs(int usualMs) {
+        return longDelayMs > 0 && random.nextInt(LONG_DELAY_ONE_IN) == 0 ? longDelayMs : usualMs;
     }
 
     static UuidAtom uuid(long number) {
@@ -178,7 +196,7 @@ final class Story {
 
     /** A record after a position. One that travels as JSON needs a real text and hash. */
     LogEntry record(Position before, long content, int size) {
-        if (wiring == Wiring.PROTOCOL) {
+        if (wiring != Wiring.PEERING) {
             return SimulatedRecord.after(before, content, size);
         }
         byte[] text = ("{\"_date\":" + content + "}").getBytes(StandardCharsets.UTF_8);
@@ -260,7 +278,7 @@ final class Story {
             case 1 -> Options.NOBODY;
             default -> servers.get((servers.indexOf(server) + 1 + random.nextInt(candidates - 1)) % candidates).id();
         };
-        return new Options(source, random.nextInt(3) == 0, random.nextInt(6) == 0);
+        return new Options(source, random.nextInt(3) == 0, wiring != Wiring.UNFORCED && random.nextInt(6) == 0);
     }
 
     /** Whether there is a connection between two servers when nothing is in its way: one must be told of the other, or look for it. */
@@ -311,6 +329,9 @@ final class Story {
         List<Fault> faults = Fault.some(wiring, random);
         in(500, () -> disturb(faults));
         calendar.runUntil(faultsMs);
+        if (wiring == Wiring.UNFORCED) {
+            return;
+        }
         makePeace();
         calendar.runUntil(faultsMs + RECOVERY_LIMIT_MS);
         if (acknowledgedInPeace == 0) {
@@ -407,7 +428,7 @@ final class Story {
      */
     boolean maySpare(SimulatedServer server) {
         List<SimulatedServer> others = servers.stream().filter(other -> other != server && !other.isReplica()).toList();
-        return server.isUp() && known(server, server.disk().facts) > 0 && (isManual
+        return wiring != Wiring.UNFORCED && server.isUp() && known(server, server.disk().facts) > 0 && (isManual
                 ? others.stream().anyMatch(judge::hasAll) && others.stream().allMatch(other -> other.disk().isSame() || judge.hasAll(other))
                 : others.stream().anyMatch(other -> judge.hasAll(other) && register.value().inSync().contains(other.id())));
     }
@@ -436,7 +457,7 @@ final class Story {
         }
         if (server.isReplica()) {
             boolean isStranded = wiring == Wiring.PEERING && isPeace && !server.isFollowing();
-            if (server.isUp() && random.nextInt(isStranded ? 4 : 20) == 0 && (wiring == Wiring.PROTOCOL || !isRest || isStranded)) {
+            if (server.isUp() && random.nextInt(isStranded ? 4 : 20) == 0 && (wiring != Wiring.PEERING || !isRest || isStranded)) {
                 server.handle(new Event.Lead(servers.get(random.nextInt(servers.indexOf(server))).id()));
             }
         } else if (server.isUp() && !server.isActive() && !isManual) {

@@ -18,8 +18,6 @@ record ForwardedBatch(String from, String origin, long term, JsonReader transact
     static final String ORIGIN_MARK = "=";
     /** Travels in the same way, if the client holds locks. Without it, a leader of release 1.1.0 can accept an assert that it has not checked. */
     static final String REPORTS_MARK = "+";
-    /** The second member of a message. It states that the sender understands {@link #REPEAT}. */
-    static final String REPEATS = "repeats";
     /** In place of an answer: the transaction had no effect, and its member is to send it again with the locks that the client holds now. */
     static final byte[] REPEAT = {'0'};
     /** In place of an answer, only in pairs: the transaction may have had an effect, and no reply will come. */

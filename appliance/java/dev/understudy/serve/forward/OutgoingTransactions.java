@@ -268,7 +268,7 @@ public final class OutgoingTransactions implements Execution.Elsewhere {
         transactions.forEach((serial, transaction) -> write(message, serial, transaction));
         told = Math.max(told, last);
         route.sending();
-        message.endArray().endObject().name(ForwardedBatch.REPEATS).value(1).endObject();
+        message.endArray().endObject().endObject();
         return self.ask(leader, message.toByteArray()).whenComplete((answer, failure) -> self.run(() -> {
             boolean isTaken = failure == null && answer.length > 0 && answer[0] == ForwardMessage.YES[0];
             if (isTaken && term == route.term()) {

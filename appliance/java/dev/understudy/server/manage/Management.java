@@ -7,7 +7,6 @@ import dev.understudy.data.json.JsonRecords;
 import dev.understudy.pair.peering.RequestOutcome;
 import dev.understudy.pair.register.PacemakerMove;
 import dev.understudy.serve.configuration.AdministrationException;
-import dev.understudy.serve.forward.ForwardMessage;
 import dev.understudy.serve.role.PeerStatus;
 import java.io.IOException;
 import java.util.Collection;
@@ -59,7 +58,7 @@ public final class Management {
             try {
                 return JsonRecords.write(route(JsonRecords.readMessage(message, Request.class), true).join());
             } catch (JsonException ofLaterVersion) {
-                return ForwardMessage.verdict(false);
+                return JsonRecords.write(new Answer(null, null, new RequestOutcome(false, "this server does not know the request; upgrade it")));
             }
         }, THREADS);
     }

@@ -58,6 +58,7 @@ class SchemaVersionsTest {
     /** @param by what stands in the schema of the backup in the place of its version */
     @ParameterizedTest
     @ValueSource(strings = {"\"version\":\"1.0.0\",\"cksum\":\"1 2\"", "\"version\":\"1.1.0\""})
+    @EmbeddedServers(false)
     void theBackupIsInSyncAndOneOfTwoThatAreActiveGivesWay(String by) throws IOException {
         Member a = stage.member(Product.OURS, "a");
         Member b = stage.member(Product.OURS, "b");

@@ -25,7 +25,9 @@ public final class Launch {
                 && builder.command().stream().noneMatch(OF_PROCESS.asMatchPredicate())
                 && builder.environment().entrySet().stream()
                         .allMatch(variable -> DIRECTORIES.matcher(variable.getKey()).matches() || variable.getValue().equals(System.getenv(variable.getKey())));
-        return isEmbedding && isPlain ? new EmbeddedServer(builder) : builder.start();
+        // The release check passes no options, because it tests the server as it is shipped.
+        boolean isAsShipped = System.getenv().getOrDefault("UNDERSTUDY_JVM_OPTIONS", "").isBlank();
+        return isEmbedding && !isAsShipped && isPlain ? new EmbeddedServer(builder) : builder.start();
     }
 
     /** Sends SIGKILL, or does the same to an embedded server. */

@@ -26,4 +26,9 @@ class TopScreenTest {
                 sample(0, idle + "{'table':'t_busy','rows':10,'writes':1,'inserted':10}]"),
                 sample(2, idle + "{'table':'t_busy','rows':30,'writes':5,'inserted':30,'updated':2,'added_bytes':2000,'removed_bytes':48}]")));
     }
+
+    @Test
+    void aSampleWithoutTablesShowsNone() {
+        assertEquals(List.of(), tables(sample(0, ""), sample(1, "")));
+    }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.understudy.support.EmbeddedServers;
 import dev.understudy.support.Json;
 import dev.understudy.support.JsonRpcClient;
 import java.io.IOException;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A pair without a secret, in which only the backup has its partner's address. The active server then knows the backup by its key alone. */
 @Tag("long")
-@EmbeddedServers
 class PartnerKeysTest {
     @TempDir
     Path directory;

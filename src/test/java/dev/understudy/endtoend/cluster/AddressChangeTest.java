@@ -55,6 +55,7 @@ class AddressChangeTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void oneMovesOnlineThenAllOfflineThenOneOffline() throws IOException {
         try (Cluster cluster = Cluster.ofLedger(directory, 2)) {
             String id = cluster.control(0, "cluster/sid", "Ledger");

@@ -119,6 +119,7 @@ class ClusterStartTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void theKeysForOtherMembersMayBeInTheDatabase() throws Exception {
         Certificates certificates = Certificates.make(directory);
         Path schema = Files.writeString(directory.resolve("keys.ovsschema"), LedgerSchema.TEXT.replace("\"tables\":{", "\"tables\":{\"SSL\":{\"isRoot\":true,"

@@ -180,6 +180,7 @@ class ClusterTest {
     }
 
     @Test
+    @EmbeddedServers(false)
     void anotherElectionTimerIsUsedByAllAtOnceAndByThoseWhoComeLate() {
         try (Cluster cluster = Cluster.ofLedger(directory, 2)) {
             int leader = cluster.leader();

@@ -21,8 +21,13 @@ final class OldService {
 
     private OldService(Target target, Stream<String> candidates) {
         this.target = target;
-        this.units = candidates.distinct()
-                .filter(unit -> target.programs.ask(List.of("systemctl", "show", "--property=LoadState", "--value", unit)).contains("loaded")).toList();
+        this.units = candidates.distinct().filter(this::isOnlyTheServer).toList();
+    }
+
+    /** A mask would also keep the units that require this one from starting, such as ovs-vswitchd. */
+    private boolean isOnlyTheServer(String unit) {
+        List<String> properties = target.programs.ask(List.of("systemctl", "show", "--property=ExecStart,RequiredBy,BoundBy", unit));
+        return properties.containsAll(List.of("RequiredBy=", "BoundBy=")) && properties.stream().anyMatch(line -> line.matches("ExecStart=.*ovsdb.*"));
     }
 
     static OldService of(Target target, Path file) {
@@ -60,7 +65,7 @@ final class OldService {
             target.systemctl("stop", unit);
             if (Files.exists(local, LinkOption.NOFOLLOW_LINKS)) {
                 target.programs.ask(List.of("mv", "--backup=numbered", local.toString(), local + ".migrated"));
-                System.out.println("Moved " + local + " to " + local + ".migrated, because its mask needs that name.");
+                System.out.println("Moved " + local + " to " + local + ".migrated, for the mask. To go back, unmask it and restore that name.");
             }
             target.systemctl("mask", unit);
             System.out.println("Stopped and masked " + unit + ", which would have served the outdated file.");

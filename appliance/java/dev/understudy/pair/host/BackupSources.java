@@ -171,7 +171,9 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         pair.settings = settings;
         boolean mayLeave = takesPart && isOrderToFollow(before, settings) && !paired.isPartnerAt(settings.source().target());
         if (pair.source != null && !pair.source.isRetired() && isSameSource(before, settings, takesPart)) {
-            pair.source.setMayLeave(mayLeave);
+            if (mayLeave) {
+                pair.source.allowLeaving();
+            }
             pair.source.setFollowing(settings.backup());
             if (!settings.followsGroup()) {
                 pair.source.follow(settings.source());
@@ -222,7 +224,9 @@ public final class BackupSources implements PairedDatabases.Connections, AutoClo
         if (settings.source() != null && isOfUse) {
             pair.source = new PlainBackup(pair.host, serverId, settings, network, readers, paired,
                     source -> readers.execute(() -> leave(pair, source)), pair.recorder);
-            pair.source.setMayLeave(mayLeave);
+            if (mayLeave) {
+                pair.source.allowLeaving();
+            }
             pair.source.follow(settings.source());
         }
     }

@@ -16,7 +16,11 @@ import dev.understudy.serve.configuration.PairSettings;
 import dev.understudy.serve.configuration.SourceSettings;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,6 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("replication");
+    private static final int ORDER_LIMIT_SECONDS = 5;
 
     private final DatabaseHost host;
     private final String source;
@@ -40,6 +45,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     /** Null for a backup. */
     private final Recorder recorder;
     private final PairedDatabases paired;
+    private final ScheduledExecutorService timer;
     private final Consumer<PlainBackup> leave;
     private volatile SyncState.Backup state;
     private volatile boolean hasAnswered;
@@ -47,8 +53,8 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     private volatile boolean following;
     /** Whether the connection has ended for good, because the source was not to be followed and is of no other use. */
     private volatile boolean isRetired;
-    /** Whether a command has named the source, and no Understudy server has answered there since. Only then may the database leave its pair. */
-    private volatile boolean mayLeave;
+    /** Pending while a command that named the source lets the database leave its pair. */
+    private volatile Future<?> order = CompletableFuture.completedFuture(null);
     /** Whether the contents are not what the source thinks they are; used on the writer. */
     private boolean broken;
     /** Whether nothing is followed any more; used on the writer. */
@@ -60,7 +66,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
      * @param serverId what this server answers to "get_server_id"
      * @param readers where contents are built
      * @param paired who finds out what a source is
-     * @param leave called when the database is to {@linkplain #setMayLeave leave its pair}; must not wait
+     * @param leave called when the database is to {@linkplain #allowLeaving leave its pair}; must not wait
      * @param recorder null for a backup
      */
     PlainBackup(DatabaseHost host, String serverId, PairSettings settings, SourceLink.Network network, Executor readers, PairedDatabases paired,
@@ -68,6 +74,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
         this.recorder = recorder;
         this.host = host;
         this.leave = leave;
+        this.timer = network.timer();
         this.paired = paired;
         this.following = settings.backup();
         this.source = settings.source().target();
@@ -101,7 +108,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
             return SourceLink.NOBODY;
         } else if (!paired.mirror(name())) {
             made.close(CloseReason.local("the source does not offer pair replication"));
-            if (mayLeave) {
+            if (!order.isDone()) {
                 leave.accept(this);
             } else {
                 givenUp("it does not offer Understudy's pair replication, and this server has been in a pair; to leave the pair and replace "
@@ -120,7 +127,7 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
     private void trouble(String why) {
         if (why == null) {
             hasAnswered = true;
-            mayLeave = false;
+            order.cancel(false);
             state = new SyncState.Connecting(source);
         } else {
             givenUp(why);
@@ -137,9 +144,9 @@ final class PlainBackup implements SourceLink.Keeper, BackupContents.Owner, Auto
         following = now;
     }
 
-    /** Says whether the database leaves its pair if the source offers only rows. */
-    void setMayLeave(boolean now) {
-        mayLeave = now;
+    /** Lets the database leave its pair if the source answers soon, and offers only rows. A server that appears later may not be the one that was meant. */
+    void allowLeaving() {
+        order = timer.schedule(() -> { }, ORDER_LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     boolean isRetired() {

@@ -133,6 +133,7 @@ final class ActiveRole implements Role {
                     yield this; // The proposal may drop the candidate or hand over. The candidate asks again.
                 }
                 self.say("not active any more: " + from + " is being promoted");
+                self.resignations.send(from::equals, finish()); // Stepping down may wait for the disk, so this comes first.
                 yield new FollowingRole(self, null, connected, nowMs);
             }
             case Event.Received(ServerId from, Message message) -> {
@@ -182,7 +183,7 @@ final class ActiveRole implements Role {
         return request.isPromoting() && !request.replica() && self.isAlone() && request.epoch().equals(register.epoch()) && register.inSync().contains(from);
     }
 
-    /** Sends the last records, because the process ends. Returns the index of the last record that may have been acknowledged. */
+    /** Sends the last records. Returns the index of the last record that may have been acknowledged. */
     long finish() {
         followers.feed();
         return Math.max(Math.max(self.released(), begin), self.log.first().index());

@@ -99,7 +99,8 @@ final class FollowingRole implements Role {
                 }
             }
             // A server that is stopping closes its connections one by one. Asking to follow on the next one would cancel its resignation.
-            case Event.Connected(ServerId peer) when peer.equals(source) && !hasResigned(peer) -> restart(nowMs);
+            case Event.Connected(ServerId peer) when peer.equals(source) && hasResigned(peer) -> rest();
+            case Event.Connected(ServerId peer) when peer.equals(source) -> restart(nowMs);
             case Event.Disconnected(ServerId peer) -> {
                 followers.lose(peer, nowMs);
                 if (peer.equals(source)) {
@@ -202,7 +203,8 @@ final class FollowingRole implements Role {
         if (source == null || !connected.contains(source)) {
             phase = FollowerPhase.ALONE;
             retryTimer.end();
-            show(RoleStatus.Condition.WAITING, source == null ? "no active server to follow" : "not connected to " + source);
+            show(RoleStatus.Condition.WAITING, source == null ? "no active server to follow"
+                    : "not connected to " + source + (hasResigned(source) ? ", which " + RoleStatus.RESIGNED : ""));
         } else {
             if (handOver != null && handOver.register().epoch().active().equals(source)) {
                 self.send(source, handOver);
@@ -247,16 +249,18 @@ final class FollowingRole implements Role {
         noteStaleness(nowMs);
     }
 
-    private boolean hasResigned(ServerId server) {
-        return server.equals(self.seen().active()) && self.resignations.received() != null;
+    /** Asks the source for nothing more, which would cancel its resignation. */
+    private void rest() {
+        if (phase != FollowerPhase.BUSY && phase != FollowerPhase.BROKEN) {
+            phase = FollowerPhase.ALONE;
+            retryTimer.end();
+            followers.setSure(false);
+            show(RoleStatus.Condition.WAITING, source + " " + RoleStatus.RESIGNED);
+        }
     }
 
-    /** Answers the last active server, which wants to be active again. Only a server that follows would do that by itself. */
-    private void confirm(ServerId active, long nowMs) {
-        follow(active, nowMs);
-        if (phase == FollowerPhase.BROKEN) {
-            self.send(active, new DivergenceSearch(self).askForLast());
-        }
+    private boolean hasResigned(ServerId server) {
+        return server.equals(self.seen().active()) && self.resignations.received() != null;
     }
 
     private void noteStaleness(long nowMs) {
@@ -293,7 +297,10 @@ final class FollowingRole implements Role {
             }
         }
         if (message instanceof Message.Follow question && from.equals(self.seen().active()) && (question.isPromoting() || !from.equals(source)) && !isLed) {
-            confirm(from, nowMs);
+            if (question.isPromoting()) { // It wants to be active again.
+                self.resignations.confirm(question);
+            }
+            follow(from, nowMs);
         }
         if (message instanceof Message.Start(Epoch _, boolean replica, Position last) && !replica && self.isOwnEpoch() && !self.hasLost()) {
             sendTail(from, last);
@@ -348,12 +355,7 @@ final class FollowingRole implements Role {
                 }
             }
             case Message.AskAgain _ when phase == FollowerPhase.STREAMING -> restart(nowMs);
-            case Message.Resigned _ when hasResigned(source) && (phase == FollowerPhase.STREAMING || phase == FollowerPhase.COMPARING) -> {
-                phase = FollowerPhase.ALONE;
-                retryTimer.end();
-                followers.setSure(false);
-                show(RoleStatus.Condition.WAITING, source + " has resigned");
-            }
+            case Message.Resigned _ when hasResigned(source) -> rest();
             case Message.Contents _, Message.AskAgain _, Message.Follow _, Message.Start _, Message.Copy _, Message.Held _, Message.HandOver _,
                     Message.Resigned _, Message.Superseded _ -> { }
         }

@@ -143,12 +143,12 @@ public final class Participant {
         }
         if (!isOutdated(event, nowMs)) {
             if (event instanceof Event.Received(ServerId from, Message.Copy request)) {
-                self.agree(from);
+                agree(from, request);
             } else if (event instanceof Event.Received(ServerId from, Message.Follow question)) {
                 if (question.isPromoting()) {
                     self.withdrawAgreement(from);
                 } else if (question.probes().getLast().index() > 0) { // A server with an empty disk cannot know that it was never promoted.
-                    self.agree(from);
+                    agree(from, question);
                 }
                 if (self.isReturning() && self.members().contains(from)) {
                     self.compare(question.told());
@@ -193,6 +193,12 @@ public final class Participant {
                 && (!isActive || self.isOwnEpoch() && self.hasBegun() && !self.hasLost());
     }
 
+    private void agree(ServerId from, Message request) {
+        if (self.resignations.isDiscardedBy(from, request)) {
+            self.agree(from);
+        }
+    }
+
     /** A server that waits to resume its epoch resigns only to a standby that asks for that. Otherwise the last active server resigns to all (rule 5). */
     private void resign(Event event, boolean wasActive) {
         ServerId candidate = event instanceof Event.Received(ServerId from, Message.Follow question) && question.isPromoting() ? from : null;
@@ -212,7 +218,7 @@ public final class Participant {
             role = PromotingRole.goOn(self, connected, Warrant.EVIDENCE, "resumed: no other server was active meanwhile", nowMs);
         } else if (isWaiting() && nowMs - askedMs >= self.timing.heartbeatMs()) {
             askedMs = nowMs;
-            self.unheard().stream().filter(connected::contains).forEach(standby -> PromotingRole.askToConfirm(self, standby));
+            self.unheard().stream().filter(connected::contains).forEach(self.resignations::requestConfirmation);
         }
     }
 
@@ -225,14 +231,15 @@ public final class Participant {
         return isResuming() && role instanceof FollowingRole;
     }
 
-    /** Stops waiting for a partner. If it was the last obstacle, a new epoch begins, because it may have begun one itself. */
+    /** Removes a partner that is gone for good. */
     private void forget(ServerId server, long nowMs) {
         boolean isInSync = self.register().inSync().contains(server);
         String obstacle = server.equals(self.id) ? "it is this server; run the command on the servers that remain"
                 : !self.partners().contains(server) ? "this server has no such partner" + (self.partners().isEmpty() ? "" : ", only " + self.partners())
                 : connected.contains(server) ? "it is still connected; stop it first"
                 : role instanceof PromotingRole ? "this server is starting or being promoted; try again"
-                : !isInSync || isWaiting() ? null
+                : isWaiting() ? "it may have acknowledged writes since this server was active; to accept their loss, first run: understudy promote --force"
+                : !isInSync ? null
                 : role instanceof ActiveRole active ? active.drop(server, nowMs)
                 : "it is in sync; run the command on the active server " + self.seen().active() + " first, or promote this one";
         if (obstacle != null) {
@@ -240,11 +247,7 @@ public final class Participant {
         } else if (role instanceof ActiveRole active) {
             active.forget(server);
         } else {
-            self.learn(isInSync ? self.register().without(List.of(server)) : self.register());
             self.forget(server);
-            if (isWaiting() && self.unheard().isEmpty()) {
-                role = PromotingRole.begin(self, connected, Warrant.FORCE, server + " was forgotten", nowMs);
-            }
         }
     }
 

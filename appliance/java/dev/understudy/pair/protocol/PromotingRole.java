@@ -332,17 +332,12 @@ final class PromotingRole implements Role {
     /** The active server is asked last, because it stops acknowledging. */
     private void ask(ServerId peer) {
         if (!(phase instanceof Phase.Hearing hearing)) {
-            askToConfirm(self, peer);
+            self.resignations.requestConfirmation(peer);
         } else if (!peer.equals(hearing.active())) {
             rivals.ask(peer);
         } else if (warrant != Warrant.EVIDENCE || rivals.unanswered().isEmpty()) {
             self.resignations.request();
         }
-    }
-
-    /** Tells a partner in which epoch this server was active. The partner asks to follow, or objects if it knows of a later epoch. */
-    static void askToConfirm(ParticipantState self, ServerId partner) {
-        self.send(partner, new DivergenceSearch(self).askForLast().forPromotion(false));
     }
 
     /** Is active again as soon as nobody can object, or a promotion that was interrupted goes on. */

@@ -400,7 +400,7 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
                     } else {
                         add(FindingCode.SOURCE_UNREACHABLE, Health.DEGRADED, roleStatus.state() + (copy.obstacle() == null ? "" : " (" + copy.obstacle() + ")")
                                 + (isInSync ? "; this server had every acknowledged write at the last contact" : ""),
-                                succession(copy.mode(), from, isBackup && isInSync));
+                                succession(copy.mode(), from, isBackup && isInSync, roleStatus.state().endsWith(RoleStatus.RESIGNED)));
                     }
                 }
             }
@@ -412,9 +412,10 @@ public record HealthJudgement(boolean isServing, boolean isFit, long backups, Li
             return Remedy.of("before you replace either copy, compare the options and the data (ovsdb-client dump) of this server and " + peer.id());
         }
 
-        private Remedy succession(FailoverMode mode, String active, boolean isHeir) {
+        private Remedy succession(FailoverMode mode, String active, boolean isHeir, boolean hasResigned) {
             return mode != FailoverMode.MANUAL ? decider(mode)
-                    : isHeir ? understudy("if " + active + " is dead, promote this server", "promote")
+                    : isHeir && hasResigned ? understudy("start " + active + ", or promote this server", "promote")
+                    : isHeir ? understudy("start " + active + "; if it stays down, accept the loss of any writes that only it has", "promote", "--force")
                     : understudy("start " + active + ", which may have writes that this server lacks, or repair the connection to it; then run on its host",
                             "status");
         }

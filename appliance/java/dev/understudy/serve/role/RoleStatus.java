@@ -24,6 +24,9 @@ import java.util.function.Predicate;
  */
 public record RoleStatus(Role role, Condition condition, String state, Epoch epoch, Register register, CommitPolicy policy, ServerId source, Position last,
         long durable, long released, boolean hasLost, Set<ServerId> partners, List<FollowerStatus> followers) {
+    /** Ends the state of a backup that holds its source's resignation. */
+    public static final String RESIGNED = "has resigned";
+
     /** What a server is for a database. */
     public enum Role {
         /** It takes writes. */

@@ -344,6 +344,8 @@ class BootOrderTest {
         a.stop();
         a.start(List.of("--server-name=a"));
         assertWaits(a, "b");
+        assertTrue(refusal(a, "understudy/forget", "b").contains("promote --force"));
+        control(a, "understudy/promote", "--force");
         control(a, "understudy/forget", "b");
         write(a, 4, 4);
         a.stop();

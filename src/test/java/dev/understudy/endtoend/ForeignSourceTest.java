@@ -16,6 +16,7 @@ import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +98,16 @@ class ForeignSourceTest {
             assertEquals(numbers(1, 30), serials(active));
             active.control("ovsdb-server/connect-active-ovsdb-server");
             awaitSerials(active, numbers(1, 10));
+        }
+    }
+
+    @Test
+    void theCommandDoesNotApplyToAServerThatAppearsLater() throws IOException, InterruptedException {
+        active.control("ovsdb-server/connect-active-ovsdb-server");
+        Thread.sleep(Duration.ofSeconds(6));
+        try (ServerProcess _ = openVswitchInItsPlace()) {
+            Waiting.until(PairStage.LIMIT, () -> active.logText().contains("and this server has been in a pair"), active::toString);
+            assertEquals(numbers(1, 20), serials(active));
         }
     }
 

@@ -55,8 +55,8 @@ class OwnAccountTest {
             awaitHealth(backup, "ok");
             active.kill();
             awaitHealth(backup, "degraded");
-            awaitStatus(backup, "database Ledger: degraded, .*, since 20.*promote this server: understudy promote Ledger\n.*");
-            awaitPage(backup, "/", "understudy promote Ledger");
+            awaitStatus(backup, "database Ledger: degraded, .*, since 20.*only it has: understudy promote --force Ledger\n.*");
+            awaitPage(backup, "/", "understudy promote --force Ledger");
             pair.takeOver();
             awaitHealth(pair.active(), "degraded");
         }

@@ -68,7 +68,7 @@ class PageTest {
             browser.await("document.querySelector('.node.active:not(.gone)') != null");
             pair.active().kill();
             browser.await("document.querySelector('.node.active.gone') != null");
-            browser.await("document.querySelector('.finding code')?.textContent.trim() == 'understudy promote Ledger'");
+            browser.await("document.querySelector('.finding code')?.textContent.trim() == 'understudy promote --force Ledger'");
             assertTrue(browser.ask("document.querySelector('.finding small').textContent").matches("since [-0-9]+ [:0-9]+ UTC, for .*"));
             photograph(browser, "active-killed");
             pair.takeOver();

@@ -182,7 +182,8 @@ class EvidenceTest extends ParticipantStage {
         assertEquals(server.register(), said(Message.Resigned.class, hear(B, promotionQuestion(false))).register());
         hear(C, followQuestion());
         assertRefused("takes no writes until b answers");
-        hear(B, followQuestion());
+        nowMs += timing.heartbeatMs();
+        hear(B, new Message.Follow(server.epoch(), questionTo(B, take(new Event.Tick())), List.of(log.last()), false, null));
         assertActive(2, Basis.PROVEN);
     }
 
@@ -263,9 +264,12 @@ class EvidenceTest extends ParticipantStage {
     }
 
     @Test
-    void aServerThatForgetsThePartnerForWhichItWaitsIsActiveAlsoAfterARestart() {
+    void aWaitingServerForgetsItsPartnerOnlyAfterAForcedPromotion() {
         restart(register(3, 2, A, A, B));
         runUnanswered(new Event.Tick());
+        assertTrue(run(new Event.Forget(B)).endsWith("first run: understudy promote --force"));
+        assertEquals(RoleStatus.Role.BACKUP, server.role());
+        run(FORCE);
         run(new Event.Forget(B));
         assertActive(DATED_EPOCH + 3, Basis.ASSUMED);
         server = new Participant(new Settings(A, policy, timing, false, InitialRole.STANDALONE), log, facts, nowMs, DATE_MS);

@@ -169,7 +169,8 @@ class InitialRoleTest extends ParticipantStage {
         ask(B, new Epoch(2, A));
         assertEquals(RoleStatus.Role.BACKUP, server.role());
         take(new Event.Promote(false, "operator"));
-        ask(B, new Epoch(2, A));
+        long request = questionTo(B, take(new Event.Connected(B)));
+        hear(B, new Message.Follow(new Epoch(2, A), request, List.of(log.last()), false, null));
         assertEquals(new ClientService.Active(new Epoch(2, A)), service);
         assertFalse(facts.demoted());
     }

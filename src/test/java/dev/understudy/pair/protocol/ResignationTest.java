@@ -262,6 +262,37 @@ class ResignationTest {
         assertEquals(new Epoch(2, A), a.server.epoch());
     }
 
+    /** Two servers may have a spare connection, on which an old request can still arrive. */
+    @Test
+    void aLateConfirmationDoesNotCancelAResignation() {
+        begin(A, B);
+        Node a = nodes.get(A);
+        disconnect(A, B);
+        connect(A, B);
+        Message late = links.get(new Link(B, A)).getFirst();
+        disconnect(A, B);
+        connect(A, B);
+        pass(100);
+        nodes.get(B).run(PROMOTE);
+        a.run(new Event.Received(B, links.get(new Link(B, A)).poll()));
+        delayed.add(new Link(B, A));
+        deliver();
+        disconnect(A, B);
+        a.run(new Event.Connected(B), new Event.Received(B, late), new Event.Disconnected(B));
+        assertTrue(nodes.get(B).acknowledges());
+        assertFalse(a.acknowledges());
+    }
+
+    /** Later effects wait for the thread that saves the facts, which a stalled disk blocks. */
+    @Test
+    void theResignationLeavesBeforeTheServerStepsDown() {
+        begin(A, B);
+        nodes.get(B).run(PROMOTE);
+        List<Effect> effects = nodes.get(A).hear(B, links.get(new Link(B, A)).poll());
+        ParticipantStage.said(Message.Resigned.class,
+                effects.stream().takeWhile(effect -> !(effect instanceof Effect.Serve || effect instanceof Effect.SaveFacts)).toList());
+    }
+
     @Test
     void theActiveServerIsNotDisturbedWhileAnotherStandbyIsSilent() {
         begin(A, B, C);

@@ -137,7 +137,7 @@ class MutantsTest {
                         "if (role instanceof FollowingRole) {\n                resign",
                         "if (role instanceof FollowingRole || role instanceof ActiveRole && self.isDemoted()) {\n                resign"),
                 new Mutant(1, "resignation: an active server continues after it", "ActiveRole",
-                        "yield new FollowingRole(self, null, connected, nowMs);", "self.resignations.send(from::equals, finish()); yield this;"),
+                        "yield new FollowingRole(self, null, connected, nowMs);", "yield this;"),
                 new Mutant(44, "5: a force does not overtake servers that are away", "PromotingRole", "Math.max(after.number(), seconds)", "after.number()"),
                 new Mutant(10_962, "7: committed records give way to any history", "Divergence", ": Verdict.KEEP;", ": Verdict.DISCARD_WRITES;"),
                 new Mutant(44, "7: a full copy ignores the ancestry", "Divergence", "Math.min(parent(own), parent(foreign))", "Long.MAX_VALUE"),

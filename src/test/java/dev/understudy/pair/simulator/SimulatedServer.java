@@ -412,7 +412,7 @@ final class SimulatedServer {
 
     /** Remembers what people and programs ask for, so that the judge knows who has accepted a loss. */
     private void noteOrder(Event event) {
-        boolean force = event instanceof Event.Promote(boolean isForced, String reason) && isForced || event instanceof Event.Forget;
+        boolean force = event instanceof Event.Promote(boolean isForced, String reason) && isForced;
         boolean isAppointment = event instanceof Event.Appoint || event instanceof Event.Promote && settings.beginning() == InitialRole.BACKUP;
         if (!force && !isAppointment && !(event instanceof Event.Promote) && !(event instanceof Event.Succeed)) {
             return;

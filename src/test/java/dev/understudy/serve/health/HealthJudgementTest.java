@@ -240,7 +240,9 @@ class HealthJudgementTest {
 
     @Test
     void aBackupInSyncWhoseActiveServerIsGoneCanBePromoted() {
-        assertIs(Health.DEGRADED, false, "if a is dead, promote this server: understudy promote T",
+        assertIs(Health.DEGRADED, false, "start a, or promote this server: understudy promote T",
+                judge(B, Role.BACKUP, Condition.WAITING, "not connected to a, which has resigned", A, B));
+        assertIs(Health.DEGRADED, false, "if it stays down, accept the loss of any writes that only it has: understudy promote --force T",
                 judge(B, Role.BACKUP, Condition.WAITING, "not connected to a", A, B));
         assertIs(Health.DEGRADED, false, "start a, which may have writes that this server lacks", judge(B, Role.BACKUP, Condition.WAITING, "not connected to a",
                 A));

@@ -132,11 +132,25 @@ final class SimulatedNetwork implements Network {
         if (!link.isOpen) {
             return;
         }
+        if (story.wiring() == Wiring.UNFORCED && (message instanceof Message.Follow || message instanceof Message.Resigned) && random.nextBoolean()) {
+            repeatLater(from, to, message);
+        }
         int times = repeats && random.nextInt(20) == 0 ? 2 : 1;
         int incarnation = to.incarnation();
         for (int i = 0; i < times; i++) {
             link.arrive(link.from(from), link.generation, () -> to.handleIn(incarnation, new Event.Received(from.id(), message)));
         }
+    }
+
+    /** A spare connection between the same two processes can deliver a message after later ones. */
+    private void repeatLater(SimulatedServer from, SimulatedServer to, Message message) {
+        int sender = from.incarnation();
+        int receiver = to.incarnation();
+        story.in(random.nextInt(NOTICE_LIMIT_MS), () -> {
+            if (from.incarnation() == sender && isConnected(to, from)) {
+                to.handleIn(receiver, new Event.Received(from.id(), message));
+            }
+        });
     }
 
     /** Runs an action when a message that is sent now arrives, if it does. */

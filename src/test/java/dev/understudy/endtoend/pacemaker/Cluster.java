@@ -7,6 +7,7 @@ import dev.understudy.support.pair.Trouble;
 import dev.understudy.support.pair.Waiting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ public final class Cluster implements AutoCloseable {
         }
         lab = new Lab(name + "-" + ProcessHandle.current().pid(), count, List.of(options));
         try {
-            lab.run("load", agent.configuration().toString());
+            lab.run("load", Files.writeString(lab.directory().resolve("resources.crm"), agent.configuration()).toString());
             awaitReady();
         } catch (IOException | RuntimeException e) {
             lab.close();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -165,13 +166,21 @@ class CallerTest {
                 strangers.add(new Socket(InetAddress.getLoopbackAddress(), tcp.socket().getPort()));
                 strangers.getLast().getOutputStream().write(firstByte.charAt(0));
             }
-            // Returns when the oldest has been closed to make room.
-            strangers.getFirst().getInputStream().readAllBytes();
+            awaitClose(strangers.getFirst());
             assertArrayEquals(WORD, caller.call(Call.APPEND, WORD));
         } finally {
             for (Socket stranger : strangers) {
                 stranger.close();
             }
+        }
+    }
+
+    /** A connection is reset if the other side closes it before it has read everything. */
+    private static void awaitClose(Socket socket) throws IOException {
+        try {
+            socket.getInputStream().readAllBytes();
+        } catch (SocketException e) {
+            assertEquals("Connection reset", e.getMessage());
         }
     }
 

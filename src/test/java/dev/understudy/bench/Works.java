@@ -70,7 +70,7 @@ final class Works {
 
     private static Work durable(int clients, double goalOfPeer) {
         String label = "durable small insert, " + clients + " at a time";
-        return new TransactWork("durable" + clients, SeedFile.EMPTY, clients, 1, 50_000, 50_000, Requests.insertDurably(), 0, List.of(
+        return new TransactWork("durable" + clients, SeedFile.EMPTY, clients, 1, clients == 1 ? 10_000 : 50_000, 100_000, Requests.insertDurably(), 0, List.of(
                 new Measure(Figure.higher(label, "transactions", "/s").goalOfPeer(goalOfPeer), Round::perSecond)));
     }
 
